@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/pullpace/pace/internal/redact"
 	"github.com/pullpace/pace/internal/refusal"
 	"github.com/pullpace/pace/pacer/gate"
 )
@@ -179,7 +180,7 @@ func stuckText(o client.Object, obstacle string, cause error) string {
 
 // quote returns the start of somebody else's error as one printable line.
 func quote(err error) string {
-	text := strconv.QuoteToGraphic(strings.ReplaceAll(err.Error(), `"`, "'"))
+	text := strconv.QuoteToGraphic(strings.ReplaceAll(redact.Credentials(err.Error()), `"`, "'"))
 	return strings.ToValidUTF8(text[1:min(len(text)-1, maxCause)], "")
 }
 

@@ -178,6 +178,15 @@ func TestWordsAreBounded(t *testing.T) {
 	}
 }
 
+func TestAFailureKeepsNoSignedURL(t *testing.T) {
+	t.Parallel()
+	signed := `Get "https://blobs.test/layer?X-Amz-Security-Token=` + strings.Repeat("madeup", maxMessage) + `": i/o timeout`
+	got := Failing(makePod("v1", 1, bound("n1"), waiting("ErrImagePull", signed)))[0].Message
+	if want := `Get "https://blobs.test/layer?X-Amz-Security-Token=REDACTED": i/o timeout`; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func unready(n *corev1.Node) {
 	n.Status.Conditions = append(n.Status.Conditions, corev1.NodeCondition{Type: corev1.NodeReady, Status: corev1.ConditionUnknown})
 }

@@ -9,6 +9,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/pullpace/pace/internal/redact"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/feedback"
 )
@@ -111,8 +112,10 @@ func failedReference(p *corev1.Pod, message, containerImage string) string {
 	return containerImage
 }
 
-// truncate shortens a message to its beginning and its end, where the cause is.
+// truncate shortens a message to its beginning and its end, where the cause is. It removes credentials first:
+// runtimes quote the signed URLs of layers.
 func truncate(message string) string {
+	message = redact.Credentials(message)
 	if len(message) <= maxMessage {
 		return message
 	}

@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/internal/packed"
+	"github.com/pullpace/pace/internal/redact"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/intake"
@@ -146,7 +147,7 @@ func runs(pod *corev1.Pod) bool {
 func (p *plan) apply(spec *v1alpha1.PrePullSpec) error {
 	for i, image := range spec.Images {
 		if _, _, ok := kube.NormalImage(image.Image); !ok {
-			return cause(reasonInvalid, "spec.images[%d]: %q is not an image reference", i, image.Image)
+			return cause(reasonInvalid, "spec.images[%d]: %q is not an image reference", i, redact.Value(image.Image))
 		}
 		if image.Container == "" {
 			p.pods.Containers = append(p.pods.Containers, corev1.Container{Name: fmt.Sprintf("image-%d", i), Image: image.Image})

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"io"
 	"log/slog"
 	"math"
 	"os"
@@ -25,6 +26,7 @@ import (
 	"k8s.io/klog/v2"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/pullpace/pace/internal/redact"
 	"github.com/pullpace/pace/pacer/controller"
 	"github.com/pullpace/pace/pacer/failsafe"
 	"github.com/pullpace/pace/pacer/probe"
@@ -41,7 +43,7 @@ func Main(stamp string) int {
 	hostname, _ := os.Hostname()
 	env := environment{identity: cmp.Or(os.Getenv("POD_NAME"), hostname, Name), version: version(stamp)}
 	if err := newRoot(env).ExecuteContext(ctx); err != nil {
-		fmt.Fprintln(os.Stderr, Name+":", err)
+		fmt.Fprintln(os.Stderr, Name+":", redact.Credentials(err.Error()))
 		return 1
 	}
 	return 0
@@ -74,8 +76,7 @@ func clusterCommand(name, short string, namespace *string, run func(cmd *cobra.C
 	var kubeconfig string
 	var verbosity int
 	cmd := &cobra.Command{Use: name, Short: short, Args: cobra.NoArgs, RunE: func(cmd *cobra.Command, _ []string) error {
-		// Log one JSON object a line.
-		logger := logr.FromSlogHandler(slog.NewJSONHandler(os.Stderr, &slog.HandlerOptions{Level: slog.Level(-verbosity)}))
+		logger := newLogger(os.Stderr, verbosity)
 		log.SetLogger(logger)
 		klog.SetLogger(logger)
 		config, err := rest.InClusterConfig()
@@ -86,7 +87,7 @@ func clusterCommand(name, short string, namespace *string, run func(cmd *cobra.C
 		case err != nil && kubeconfig == "":
 			return fmt.Errorf("reading the in-cluster configuration: %w; outside a cluster, pass --kubeconfig", err)
 		case err != nil:
-			return fmt.Errorf("reading %s: %w", kubeconfig, err)
+			return fmt.Errorf("reading %s: %w", kubeconfig, redact.Error(err))
 		}
 		return run(cmd, config)
 	}}
@@ -94,6 +95,29 @@ func clusterCommand(name, short string, namespace *string, run func(cmd *cobra.C
 	cmd.Flags().StringVar(namespace, "namespace", cmp.Or(os.Getenv("POD_NAMESPACE"), *namespace), "namespace that Pace runs in")
 	cmd.Flags().IntVarP(&verbosity, "verbosity", "v", 0, "log level; 0: changes and errors, 1: also failures that Pace works around, 2: also each release and hold")
 	return cmd
+}
+
+// newLogger returns a logger that writes one JSON object a line, without credentials.
+func newLogger(out io.Writer, verbosity int) logr.Logger {
+	return logr.FromSlogHandler(slog.NewJSONHandler(redactedLog{out: out}, &slog.HandlerOptions{Level: slog.Level(-verbosity)}))
+}
+
+// redactedLog removes credentials from log records, also from those of libraries. slog writes each record in one call.
+type redactedLog struct {
+	out io.Writer
+}
+
+func (l redactedLog) Write(record []byte) (int, error) {
+	if _, err := l.out.Write(redact.JSON(record)); err != nil {
+		return 0, err
+	}
+	return len(record), nil
+}
+
+// addProxyFlag adds a flag that defaults to HTTPS_PROXY. The help names the variable, because its value may have a password.
+func addProxyFlag(cmd *cobra.Command, proxy *string, name string) {
+	cmd.Flags().StringVar(proxy, name, "", "proxy for requests to registries, by default $HTTPS_PROXY; it is never used for the API server")
+	*proxy = os.Getenv("HTTPS_PROXY")
 }
 
 // version returns the stamp. In other builds it is the version of the module, which names the commit.
@@ -142,7 +166,7 @@ func newController(env environment) *cobra.Command {
 	flags.BoolVar(&o.PullFirstKubeSystem, "pull-first-kube-system", false, "pull first for annotated DaemonSets in kube-system; the webhook and the admission policies must permit it too")
 	flags.BoolVar(&o.AuthorizeBudgets, "authorize-budgets", false, "serve /v1/budgets only to users who may list PullBudgets (ClusterRole pace-view)")
 	flags.StringVar(&o.GateAddress, "gate-address", o.GateAddress, "address of /v1/gate, which the analysis steps of Argo Rollouts call; 0: none")
-	flags.StringVar(&o.ProbeProxy, "probe-proxy", os.Getenv("HTTPS_PROXY"), "proxy for requests to registries; it is never used for the API server")
+	addProxyFlag(cmd, &o.ProbeProxy, "probe-proxy")
 	flags.StringVar(&o.ProbeNoProxy, "probe-no-proxy", os.Getenv("NO_PROXY"), "registries that are reached without the proxy")
 	flags.StringVar(&o.ProbeAuthorities, "probe-authorities", os.Getenv("PROBE_AUTHORITIES"), "CA bundle for registries in PEM format, in addition to the system's")
 	flags.StringVar(&trace, "trace", "0", "memory for a compressed trace of events and decisions, such as 64Mi, for `kubectl pace simulate record --decisions`; 0: no trace")
@@ -171,7 +195,7 @@ func newProbe(env environment) *cobra.Command {
 	flags := cmd.Flags()
 	flags.StringVar(&o.Egress, "egress", "", "egress group to probe for")
 	flags.StringVar(&node, "node", "", "node to probe for, if each node has its own egress IP")
-	flags.StringVar(&proxy, "proxy", os.Getenv("HTTPS_PROXY"), "proxy for requests to registries; it is never used for the API server")
+	addProxyFlag(cmd, &proxy, "proxy")
 	flags.StringVar(&noProxy, "no-proxy", os.Getenv("NO_PROXY"), "registries that are reached without the proxy")
 	flags.StringVar(&o.Authorities, "authorities", os.Getenv("PROBE_AUTHORITIES"), "CA bundle for registries in PEM format, in addition to the system's")
 	return cmd

@@ -18,6 +18,7 @@ import (
 
 	"golang.org/x/net/http/httpproxy"
 
+	"github.com/pullpace/pace/internal/redact"
 	"github.com/pullpace/pace/pacer/core"
 )
 
@@ -114,7 +115,7 @@ var hostPattern = regexp.MustCompile(`^([a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]
 
 func baseURL(host, endpoint string) (*url.URL, error) {
 	if !hostPattern.MatchString(host) {
-		return nil, fmt.Errorf("%q is not a registry host such as docker.io or registry.example.com:5000", printable(host))
+		return nil, fmt.Errorf("%q is not a registry host such as docker.io or registry.example.com:5000", printable(redact.Value(host)))
 	}
 	if endpoint == "" {
 		if isHub(host) {

@@ -11,6 +11,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/pullpace/pace/internal/redact"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/feedback"
@@ -18,8 +19,10 @@ import (
 )
 
 // Cut returns a text as one printable line of at most n bytes. Parts of it may come from somebody we do not trust: a
-// registry, a kubelet, another admission webhook, or whoever wrote an object.
+// registry, a kubelet, another admission webhook, or whoever wrote an object. URLs lose their credentials, because more
+// people can read Events and statuses than the place that the text came from.
 func Cut(s string, n int) string {
+	s = redact.Credentials(s)
 	more := ""
 	if len(s) > n {
 		more = "..."

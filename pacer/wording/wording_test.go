@@ -125,3 +125,11 @@ func TestOnlyAKnownQuotaIsCalledUsedUp(t *testing.T) {
 		}
 	}
 }
+
+// The URL is cut before its @, after which the password would no longer be recognized.
+func TestCredentialsAreRemovedBeforeATextIsCut(t *testing.T) {
+	t.Parallel()
+	if got, want := Cut("denied: https://bot:madeup@policy.test/check/pods", 30), "denied: https://policy.test..."; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

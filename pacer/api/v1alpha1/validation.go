@@ -16,6 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/utils/ptr"
 
+	"github.com/pullpace/pace/internal/redact"
 	"github.com/pullpace/pace/pacer/core"
 )
 
@@ -156,7 +157,7 @@ func oneOf[T ~string](c check, got T, known ...T) {
 }
 
 func (c check) host(host string) {
-	c.want(len(host) <= validation.DNS1123SubdomainMaxLength && hostPattern.MatchString(host), host,
+	c.want(len(host) <= validation.DNS1123SubdomainMaxLength && hostPattern.MatchString(host), redact.Value(host),
 		"must be a registry host such as docker.io or registry.example.com:5000, in lower case")
 }
 
