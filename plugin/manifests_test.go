@@ -86,7 +86,7 @@ func TestCostReadsWhatPeopleHave(t *testing.T) {
 		}},
 		"others beside": {[]string{"-f", in + "beside.yaml"}, ExitError, map[string]int32{"deploy/fine": 1}, []string{
 			in + "beside.yaml: TrafficRule inner, the object that begins in line 8 are skipped, because no container with an image was found",
-			"error: " + in + "beside.yaml: line 13: is not valid YAML: indent with spaces, not with tabs: \"\\treplicas: 2\"",
+			"error: " + in + "beside.yaml: line 13: is not valid YAML: indent with spaces, not with tabs",
 			"error: " + in + "beside.yaml: line 18: Deployment texts: spec.replicas is a string, want int32",
 			"error: " + in + "beside.yaml: line 28: Deployment chart: container c: no image reference: it is a template. Run: helm template CHART | kubectl pace cost -f -",
 		}},
@@ -163,7 +163,7 @@ func TestCostReadsFilesAsPeopleSaveThem(t *testing.T) {
 	h.env.In = strings.NewReader("kind: Deployment\nmetadata:\n  name: caf\xe9\n")
 	h.expect(h.run("cost", "-f", "-"), ExitError, "-: line 3: is not UTF-8: save the file as UTF-8")
 	h.env.In = strings.NewReader("{\n\t// mine\n\t\"kind\": \"Pod\"\n}\n")
-	h.expect(h.run("cost", "-f", "-"), ExitError, `-: line 2: is not valid YAML`, `: "\t// mine"`)
+	h.expect(h.run("cost", "-f", "-"), ExitError, "-: line 2: is not valid YAML")
 }
 
 // Without a PullBudget every price would be 0 units, with or without a controller.

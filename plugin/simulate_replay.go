@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/pullpace/pace/internal/redact"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/plugin/internal/cli"
@@ -139,7 +140,7 @@ func (o *replayOptions) recordedScenario(file string, run trace.Run) (*scenario.
 func (o *replayOptions) decideAgain(file string, text []byte) error {
 	records, err := engine.DecodeTrace(text)
 	if err != nil {
-		return fmt.Errorf("reading %s: %w", file, err)
+		return fmt.Errorf("reading %s: %w", file, redact.Error(err))
 	}
 	if len(records) == 0 {
 		return fmt.Errorf("reading %s: it contains no trace", file)

@@ -13,6 +13,8 @@ import (
 	"strings"
 
 	"go.yaml.in/yaml/v3"
+
+	"github.com/pullpace/pace/internal/redact"
 )
 
 // maxReparsed limits the text that one guard parses again in search of causes, which takes a few seconds.
@@ -21,9 +23,9 @@ const maxReparsed = 16 * MiB
 // syntaxLine matches how the YAML parser says where it stopped.
 var syntaxLine = regexp.MustCompile(`^yaml: (?:line (\d+): )?`)
 
-// SyntaxError turns an error of the YAML parser into one with the parser's line.
+// SyntaxError turns an error of the YAML parser into one with the parser's line, and without the values that it quotes.
 func SyntaxError(err error) Error {
-	text := err.Error()
+	text := redact.Message(err.Error())
 	found := syntaxLine.FindStringSubmatch(text)
 	if found == nil {
 		return Error{Problem: text}

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"github.com/pullpace/pace/internal/redact"
 )
 
 // Command returns a command line for a POSIX shell. The pattern is Pace's own text, with one verb of package fmt for
@@ -23,6 +25,8 @@ import (
 //
 // If a value would start an argument with a dash, "./" is put before it. For a file that is the same file, and for
 // anything else it is a name that the program rejects. Write --flag=%s for a value that may start with a dash.
+//
+// URLs lose their credentials, because printed commands end up in logs and tickets.
 func Command(pattern string, values ...any) string {
 	words := strings.Split(pattern, " ")
 	for i, word := range words {
@@ -32,7 +36,7 @@ func Command(pattern string, values ...any) string {
 			continue
 		}
 		taken := min(verbs, len(values))
-		argument := fmt.Sprintf(word, values[:taken]...)
+		argument := redact.Credentials(fmt.Sprintf(word, values[:taken]...))
 		values = values[taken:]
 		if isOption(argument) && !isOption(word) {
 			argument = "./" + argument

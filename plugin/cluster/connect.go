@@ -25,6 +25,7 @@ import (
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/redact"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 )
 
@@ -64,7 +65,7 @@ func Connect(flags *genericclioptions.ConfigFlags, o Options) (*Cluster, error) 
 	loader := flags.ToRawKubeConfigLoader()
 	raw, err := loader.RawConfig()
 	if err != nil {
-		return nil, fmt.Errorf("reading the kubeconfig: %w", err)
+		return nil, fmt.Errorf("reading the kubeconfig: %w", redact.Error(err))
 	}
 	if len(raw.Clusters) == 0 && *flags.APIServer == "" && !o.InPod {
 		return nil, ErrNoKubeconfig
@@ -72,7 +73,7 @@ func Connect(flags *genericclioptions.ConfigFlags, o Options) (*Cluster, error) 
 	namespace, _, err := loader.Namespace()
 	config, unusable := flags.ToRESTConfig()
 	if err := cmp.Or(err, unusable); err != nil {
-		return nil, fmt.Errorf("reading the kubeconfig: %w", err)
+		return nil, fmt.Errorf("reading the kubeconfig: %w", redact.Error(err))
 	}
 	config = rest.CopyConfig(config)
 	// The default of 5 requests a second is slow for a person. 50 still leave room for controllers.
@@ -82,7 +83,7 @@ func Connect(flags *genericclioptions.ConfigFlags, o Options) (*Cluster, error) 
 	c, err := client.NewWithWatch(config, client.Options{Scheme: scheme})
 	clientset, noClientset := kubernetes.NewForConfig(config)
 	if err := cmp.Or(noScheme, err, noClientset); err != nil {
-		return nil, fmt.Errorf("connecting to %s: %w", config.Host, err)
+		return nil, fmt.Errorf("connecting to %s: %w", redact.Credentials(config.Host), redact.Error(err))
 	}
 	return &Cluster{
 		Client: streaming{c, clientset.CoreV1().RESTClient()}, Namespace: namespace, Context: cmp.Or(*flags.Context, raw.CurrentContext),

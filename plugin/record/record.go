@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/pullpace/pace/internal/redact"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/core/quota"
@@ -129,6 +130,8 @@ func pullOf(p *trace.Pod, image string) *trace.Pull {
 	}
 	if known, _, ok := kube.NormalImage(image); ok {
 		image = string(known)
+	} else {
+		image = redact.Value(image) // it may be invalid because it has credentials
 	}
 	i := slices.IndexFunc(p.Pulls, func(pull trace.Pull) bool { return pull.Image == image })
 	if i < 0 {

@@ -13,6 +13,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
+	"github.com/pullpace/pace/internal/redact"
 	"github.com/pullpace/pace/pacer/core/quota"
 )
 
@@ -26,7 +27,7 @@ func JSON(w io.Writer, model any) error {
 	if err := enc.Encode(model); err != nil {
 		return fmt.Errorf("encoding the result: %w", err)
 	}
-	for _, r := range text.String() {
+	for _, r := range string(redact.JSON(text.Bytes())) {
 		if steersTerminal(r) && r <= 0xffff {
 			fmt.Fprintf(&out, `\u%04x`, r)
 			continue
@@ -44,7 +45,11 @@ func steersTerminal(r rune) bool {
 
 // YAML prints a model with the field names that JSON prints.
 func YAML(w io.Writer, model any) error {
-	out, err := yaml.Marshal(model)
+	text, err := json.Marshal(model)
+	if err != nil {
+		return fmt.Errorf("encoding the result: %w", err)
+	}
+	out, err := yaml.JSONToYAML(redact.JSON(text))
 	if err != nil {
 		return fmt.Errorf("encoding the result: %w", err)
 	}

@@ -16,6 +16,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/pullpace/pace/internal/input"
+	"github.com/pullpace/pace/internal/redact"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 )
 
@@ -150,7 +151,7 @@ type Error struct {
 	Problem string
 }
 
-// Error returns the line that users see.
+// Error returns the line that users see. It shows wrong values, but no credentials in them.
 func (e Error) Error() string {
 	var parts []string
 	if e.Line > 0 {
@@ -159,7 +160,7 @@ func (e Error) Error() string {
 	if e.Path != "" {
 		parts = append(parts, e.Path)
 	}
-	return strings.Join(append(parts, e.Problem), ": ")
+	return redact.Values(strings.Join(append(parts, e.Problem), ": "))
 }
 
 // Errors has all mistakes in a file, sorted by line.

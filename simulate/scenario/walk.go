@@ -17,6 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/pullpace/pace/internal/redact"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 )
 
@@ -218,7 +219,7 @@ func (d *decoder) structure(path string, n *yaml.Node, v reflect.Value) {
 		i := slices.IndexFunc(fields, func(f structField) bool { return f.name == name })
 		if i < 0 {
 			problem, meant := d.unknownField(e.key)
-			d.failAt(full, e.key.Line, "%s", problem)
+			d.failAt(child(path, redact.Key(name)), e.key.Line, "%s", problem)
 			if meant != "" && fieldOf(n, meant) == nil {
 				d.wrong[child(path, meant)] = true // that it is missing follows from this error
 			}

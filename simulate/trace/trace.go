@@ -14,6 +14,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/pullpace/pace/internal/redact"
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/simulate/report"
 )
@@ -159,7 +160,7 @@ func (r *Run) take(text []byte, first bool) error {
 	dec := json.NewDecoder(bytes.NewReader(text))
 	dec.DisallowUnknownFields()
 	if err := dec.Decode(&l); err != nil {
-		return err
+		return redact.Error(err)
 	}
 	if dec.More() {
 		return fmt.Errorf("more than one object")

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/redact"
 	"github.com/pullpace/pace/plugin/internal/cli"
 	"github.com/pullpace/pace/plugin/internal/manifest"
 	"github.com/pullpace/pace/plugin/internal/repository"
@@ -84,7 +85,7 @@ func (m *ManifestReader) ReadAll(ctx context.Context, s *cli.Session, images map
 		case needsHelm:
 			return fmt.Errorf("%s uses Helm charts. Run: %s | %s -f -", folder, manifest.KustomizeCharts(folder), m.command())
 		case err != nil:
-			return fmt.Errorf("building the kustomization in %s: %s", folder, manifest.WithoutCredentials(err.Error()))
+			return fmt.Errorf("building the kustomization in %s: %w", folder, redact.Error(err))
 		default:
 			built = append(built, repository.Built{Folder: folder, Text: text})
 		}
@@ -129,9 +130,9 @@ func (m *ManifestReader) options(images map[string]string, owned manifest.OwnedP
 
 // command returns what was typed, but for the files. The format of an estimate is no part of the user's question.
 func (m *ManifestReader) command() string {
-	return m.cmd.CommandPath() + manifest.WithoutCredentials(cli.TypedFlags(m.cmd, func(flag string) bool {
+	return m.cmd.CommandPath() + cli.TypedFlags(m.cmd, func(flag string) bool {
 		return flag != "filename" && flag != "kustomize" && flag != "recursive" && (flag != "output" || m.forScenario)
-	}))
+	})
 }
 
 // repeat returns all that was typed.

@@ -8,6 +8,8 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/pullpace/pace/internal/redact"
 )
 
 // wrongChoice is a value that a field with a fixed set of values does not take.
@@ -47,5 +49,5 @@ func choicesOf(t reflect.Type) ([]string, severity) {
 
 // asError names the valid values.
 func (c wrongChoice) asError() error {
-	return fieldError{path: c.path, value: c.value, problem: fmt.Sprintf("is %.40q, want one of %s", c.value, strings.Join(c.valid, ", "))}
+	return fieldError{path: c.path, value: c.value, problem: fmt.Sprintf("is %.40q, want one of %s", redact.Value(c.value), strings.Join(c.valid, ", "))}
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/base64"
 	"encoding/json"
-	"regexp"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -12,17 +11,6 @@ import (
 
 	"github.com/pullpace/pace/pacer/kube"
 )
-
-var (
-	// userInfo matches the user and the password of a URL, also after a tool has cleaned it like a path. A password may have a slash.
-	userInfo    = regexp.MustCompile(`(:/+)(?:[^\s/]*|[^\s/:]+:\d*[^\s\d/][^\s@]*)@`)
-	secretQuery = regexp.MustCompile(`(?i)([?&][\w-]*(?:token|key|sig|pass|secret|credential|auth)[\w-]*=)[^\s&'"]+`)
-)
-
-// WithoutCredentials removes the credentials from the URLs in a text.
-func WithoutCredentials(text string) string {
-	return secretQuery.ReplaceAllString(userInfo.ReplaceAllString(text, "$1"), "${1}REDACTED")
-}
 
 // PullSecret is a Secret whose registries the files tell. It has no credentials.
 type PullSecret struct {

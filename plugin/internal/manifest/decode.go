@@ -18,6 +18,7 @@ import (
 	strictjson "sigs.k8s.io/json"
 
 	"github.com/pullpace/pace/internal/input"
+	"github.com/pullpace/pace/internal/redact"
 	"github.com/pullpace/pace/pacer/kube"
 )
 
@@ -29,7 +30,7 @@ type fieldError struct {
 	inValue bool // the mistake is in the first line of the value, which may be below the name
 }
 
-func (e fieldError) Error() string { return e.path + " " + e.problem }
+func (e fieldError) Error() string { return redact.Key(e.path) + " " + e.problem }
 
 // knownTypes has the Go types of the kinds that are decoded strictly, by API version and kind in lower case. Workloads are
 // also listed by their kind alone.
@@ -202,9 +203,9 @@ func explain(err error, value any) string {
 		if _, isText := value.(string); !isText {
 			return fmt.Sprintf("is %s, want a quantity such as 250m or 500Mi", kindOf(value))
 		}
-		return fmt.Sprintf("is %.40q, which is not a quantity: write %s", text, quantityFor(text))
+		return fmt.Sprintf("is %.40q, which is not a quantity: write %s", redact.Value(text), quantityFor(text))
 	}
-	return "is not valid: " + err.Error()
+	return "is not valid: " + redact.Message(err.Error())
 }
 
 func kindOf(value any) string {

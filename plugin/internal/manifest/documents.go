@@ -14,6 +14,7 @@ import (
 	kubeyaml "sigs.k8s.io/yaml"
 
 	"github.com/pullpace/pace/internal/input"
+	"github.com/pullpace/pace/internal/redact"
 )
 
 // document is one YAML document or one JSON value. Each is parsed alone, because a parser stops at its first error.
@@ -144,12 +145,13 @@ func (d document) value(guard *input.YAMLGuard) (value any, err error) {
 		}
 	}
 	if err := kubejson.Unmarshal(text, &value); err != nil {
-		return nil, input.Error{Problem: err.Error()}
+		return nil, input.Error{Problem: redact.Message(err.Error())}
 	}
 	return value, nil
 }
 
-// syntaxError is an error of a parser, with the text of its line.
+// syntaxError is an error of a parser, with the text of its line. The text is only for finding a remedy, and is never
+// printed, because any line may have a secret.
 type syntaxError struct {
 	cause input.Error
 	text  string

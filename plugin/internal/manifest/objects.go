@@ -13,6 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/pullpace/pace/internal/redact"
 	"github.com/pullpace/pace/pacer/kube"
 )
 
@@ -251,7 +252,7 @@ func (r *Reader) checkImages(o *object, n *yaml.Node, w Workload) bool {
 	}
 	for _, c := range kube.ImageUsers(pod) {
 		if _, _, ok := kube.NormalImage(c.Image); !ok && r.options.NewImages[c.Name] == "" {
-			remedy := cmp.Or(r.remedy(o.at.Name, c.Image), fmt.Sprintf(": %q", c.Image))
+			remedy := cmp.Or(r.remedy(o.at.Name, c.Image), fmt.Sprintf(": %q", redact.Value(c.Image)))
 			at := findImage(n, c.Image)
 			if c.Image == "" {
 				at = cmp.Or(findImageless(n, c.Name), at)

@@ -226,7 +226,7 @@ func (r *Reader) addDocument(at place, d document) {
 	}
 	if wrong, failed := errors.AsType[input.Error](err); failed {
 		if syntax, ok := errors.AsType[syntaxError](err); ok {
-			wrong.Problem += cmp.Or(r.remedy(at.Name, syntax.text), pastingMistake(syntax), fmt.Sprintf(": %.200q", syntax.text))
+			wrong.Problem += cmp.Or(r.remedy(at.Name, syntax.text), pastingMistake(syntax))
 		}
 		r.addError(r.entered(at, wrong.Line), at.errorAt(wrong.Line, wrong.Problem))
 		return

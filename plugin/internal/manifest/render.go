@@ -213,9 +213,9 @@ func (u unrendered) helmTemplate(chart, repository, version string) string {
 	if strings.HasPrefix(repository, "oci://") {
 		chart, repository = strings.TrimSuffix(repository, "/")+"/"+chart, ""
 	}
-	helm := shell.Command("helm template %s %s", u.object.GetName(), cmp.Or(WithoutCredentials(chart), "CHART"))
+	helm := shell.Command("helm template %s %s", u.object.GetName(), cmp.Or(chart, "CHART"))
 	if repository != "" {
-		helm += shell.Command(" --repo %s", WithoutCredentials(repository))
+		helm += shell.Command(" --repo %s", repository)
 	}
 	if version != "" {
 		helm += shell.Command(" --version %s", version)

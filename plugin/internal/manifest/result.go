@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/pullpace/pace/internal/redact"
 	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/cluster"
 )
@@ -73,7 +74,28 @@ func (r *Reader) Result(namespace string) Result {
 	result.Account, result.Omissions = r.closeAccount()
 	mayPullMore := func(w Workload) bool { return w.mayPullMore() || len(w.Unpriced) > 0 }
 	result.More = len(r.errs)+len(result.LeftOut)+len(result.Unpriced) > 0 || slices.ContainsFunc(result.Workloads, mayPullMore)
+	result.removeCredentials()
 	return result
+}
+
+// removeCredentials redacts the texts that reports and saved scenarios repeat. Any of them may name a URL of the input.
+func (r *Result) removeCredentials() {
+	inPlace := func(texts ...*string) {
+		for _, text := range texts {
+			*text = redact.Credentials(*text)
+		}
+	}
+	for _, omissions := range [][]Omission{r.Omissions, r.Remarks} {
+		for i := range omissions {
+			inPlace(&omissions[i].Subject, &omissions[i].Reason, &omissions[i].Handle)
+		}
+	}
+	for i := range r.Account {
+		inPlace(&r.Account[i].Source, &r.Account[i].Name, &r.Account[i].Reason)
+	}
+	for i := range r.LeftOut {
+		inPlace(&r.LeftOut[i])
+	}
 }
 
 // countWorkloads enters an object with pods as counted, with what it leaves open.

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/pullpace/pace/internal/input"
+	"github.com/pullpace/pace/internal/redact"
 	"github.com/pullpace/pace/plugin/cluster"
 )
 
@@ -71,7 +72,7 @@ func (r *Reader) checkKeys(at place, root *yaml.Node) bool {
 	if repeated.severity == 0 {
 		return true
 	}
-	problem := fmt.Sprintf("the key %.80q is repeated from line %d", resolved(repeated.again).Value, at.linesAbove+repeated.first.Line)
+	problem := fmt.Sprintf("the key %.80q is repeated from line %d", redact.Key(resolved(repeated.again).Value), at.linesAbove+repeated.first.Line)
 	if repeated.atTop {
 		problem += ": if another object starts here, put a line with --- before it"
 	} else {

@@ -17,6 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/pullpace/pace/internal/input"
+	"github.com/pullpace/pace/internal/redact"
 )
 
 // workflow is a Workflow, CronWorkflow, WorkflowTemplate or ClusterWorkflowTemplate of Argo Workflows.
@@ -221,7 +222,7 @@ func isStepField(name string) bool {
 func (run *workflowRun) step(step map[string]any, from call) {
 	for field := range step {
 		if !isStepField(field) { // it may be a misspelled loop
-			run.cannotCount("the unknown field %.40q of step %s is ignored", field, textIn(step, "name"))
+			run.cannotCount("the unknown field %.40q of step %s is ignored", redact.Key(field), textIn(step, "name"))
 		}
 	}
 	items, count := run.loop(step, from)

@@ -18,6 +18,7 @@ import (
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/redact"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/kube"
@@ -51,7 +52,7 @@ func Workload(ctx context.Context, s *cli.Session, c *cluster.Cluster, w workloa
 	}
 	for _, container := range slices.Concat(d.Spec.Template.Spec.InitContainers, d.Spec.Template.Spec.Containers) {
 		if _, _, ok := kube.NormalImage(container.Image); !ok {
-			return cost, fmt.Errorf("container %s: %q is not an image reference; nothing was changed", container.Name, container.Image)
+			return cost, fmt.Errorf("container %s: %q is not an image reference; nothing was changed", container.Name, redact.Value(container.Image))
 		}
 	}
 	if len(kube.Pulls(&d.Spec.Template.Spec)) == 0 { // only its operator knows what they run

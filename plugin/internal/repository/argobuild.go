@@ -13,6 +13,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"sigs.k8s.io/kustomize/api/types"
 	"sigs.k8s.io/yaml"
+
+	"github.com/pullpace/pace/internal/redact"
 )
 
 // argoKustomize has the settings that Argo CD writes into a kustomization with `kustomize edit`.
@@ -73,7 +75,7 @@ func (s argoKustomize) edit(k *types.Kustomization) error {
 	for _, image := range s.Images {
 		parts := imageOverride.FindStringSubmatch(image)
 		if parts == nil {
-			return fmt.Errorf("%q is no image", image)
+			return fmt.Errorf("%q is no image", redact.Value(image))
 		}
 		setImage(k, types.Image{Name: cmp.Or(parts[1], parts[2]), NewName: parts[2], NewTag: parts[3], Digest: parts[4]})
 	}

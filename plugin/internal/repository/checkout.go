@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/pullpace/pace/internal/redact"
 	"github.com/pullpace/pace/plugin/internal/manifest"
 )
 
@@ -33,7 +34,7 @@ func normalURL(url string) string {
 }
 
 func withoutUser(url string) string {
-	return urlPrefix.ReplaceAllString(manifest.WithoutCredentials(url), "$1")
+	return urlPrefix.ReplaceAllString(redact.Credentials(url), "$1")
 }
 
 // withoutHost returns the owner and the name in a normal URL, which a mirror or an alias for SSH has too.

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/pullpace/pace/internal/redact"
 	"github.com/pullpace/pace/plugin/internal/manifest"
 )
 
@@ -120,7 +121,9 @@ func (g *rendering) runHelm(ctx context.Context, at site, rel release, made *pro
 		return &made.gaps[i].outcome // its templates may use those of the missing dependency
 	}
 	if err != nil {
-		return failed(errors.New(strings.ReplaceAll(err.Error(), dir, rel.name)))
+		// A template can put any of its values into an error.
+		text := redact.Known(strings.ReplaceAll(err.Error(), dir, rel.name), g.valuesGiven(rel, dir, values))
+		return failed(errors.New(text))
 	}
 	if name := unknownValueOf(rel, values); name != "" {
 		doubt = "has the value " + name + ", which is encrypted or a variable that the files do not set"
@@ -130,6 +133,19 @@ func (g *rendering) runHelm(ctx context.Context, at site, rel release, made *pro
 	}
 	made.text = text
 	return nil
+}
+
+// valuesGiven returns the texts that the templates of a chart in a directory can read, including its defaults.
+func (g *rendering) valuesGiven(rel release, dir string, values map[string]any) []string {
+	texts := textsIn(values)
+	for _, defaults := range g.documents(filepath.Join(dir, "values.yaml")) {
+		texts = append(texts, textsIn(defaults.Object)...)
+	}
+	for _, argument := range rel.set {
+		value := strings.SplitN(argument, "=", 3)[2] // after the flag and the path
+		texts = append(texts, strings.ReplaceAll(value, `\,`, ","))
+	}
+	return texts
 }
 
 // arguments returns those with which Helm renders a release from a directory, with the values on standard input.

@@ -10,6 +10,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/pullpace/pace/internal/redact"
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/plugin/internal/manifest"
 )
@@ -351,13 +352,13 @@ func (g *rendering) cached(key string, create func() *product) *product {
 
 // invalid is the outcome of an object whose spec cannot be decoded.
 func invalid(err error) *manifest.Outcome {
-	return new(notCounted(manifest.Rejected, "is not valid: "+err.Error()))
+	return new(notCounted(manifest.Rejected, "is not valid: "+redact.Message(err.Error())))
 }
 
-// brief returns the end of a tool's error on one line. Tools name the cause last.
+// brief returns the end of a tool's error on one line, without the input that it quotes. Tools name the cause last.
 func brief(err error) string {
 	const most = 300
-	text := strings.Join(strings.Fields(manifest.WithoutCredentials(err.Error())), " ")
+	text := strings.Join(strings.Fields(redact.Message(err.Error())), " ")
 	if len(text) > most {
 		text = "..." + strings.ToValidUTF8(text[len(text)-most:], "")
 	}

@@ -107,7 +107,7 @@ func (t templating) fillText(text string, p parameters) (string, error) {
 	case !t.isGo:
 		return fillPlain(text, p)
 	case repeats.MatchString(text):
-		return "", fmt.Errorf("the loop in %.60q is not evaluated", text)
+		return "", fmt.Errorf("the loop in %.60q is not evaluated", placeholdersIn(text))
 	}
 	parsed, err := template.New("").Funcs(templateFunctions()).Parse(text)
 	var filled strings.Builder
@@ -115,9 +115,14 @@ func (t templating) fillText(text string, p parameters) (string, error) {
 		err = parsed.Execute(&filled, p)
 	}
 	if err == nil && strings.Contains(filled.String(), "<no value>") {
-		err = fmt.Errorf("the files do not have the parameters of %.60q", text)
+		err = fmt.Errorf("the files do not have the parameters of %.60q", placeholdersIn(text))
 	}
 	return filled.String(), err
+}
+
+// placeholdersIn returns what an error may show of a template. The text around the placeholders may have passwords.
+func placeholdersIn(text string) string {
+	return strings.Join(placeholder.FindAllString(text, -1), " ")
 }
 
 // fillPlain replaces placeholders such as {{path.basename}}. Argo CD leaves unknown ones as they are, which may be meant for a

@@ -3,6 +3,7 @@ package repository
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"maps"
 	"path/filepath"
 	"regexp"
@@ -57,6 +58,23 @@ func merged(below, above map[string]any) map[string]any {
 		all[name] = value
 	}
 	return all
+}
+
+// textsIn returns all strings and whole numbers in a value, as text.
+func textsIn(value any) (texts []string) {
+	switch v := value.(type) {
+	case string, int64:
+		texts = append(texts, fmt.Sprint(v))
+	case []any:
+		for _, item := range v {
+			texts = append(texts, textsIn(item)...)
+		}
+	case map[string]any:
+		for _, name := range slices.Sorted(maps.Keys(v)) {
+			texts = append(texts, textsIn(v[name])...)
+		}
+	}
+	return texts
 }
 
 // valueAt returns the value at a path such as redis.enabled, or nil.

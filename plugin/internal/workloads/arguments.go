@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/name"
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/pullpace/pace/internal/redact"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/cli"
 	"github.com/pullpace/pace/plugin/view"
@@ -31,10 +32,11 @@ func (w *Args) Parse(args []string) (err error) {
 	for _, flag := range w.ImageFlags {
 		container, image, ok := strings.Cut(flag, "=")
 		if !ok || container == "" || image == "" {
-			return cli.Usagef("--image %q is not CONTAINER=IMAGE, such as api=docker.io/acme/api:2.4.1", flag)
+			return cli.Usagef("--image %q is not CONTAINER=IMAGE, such as api=docker.io/acme/api:2.4.1", redact.Value(flag))
 		}
 		if _, err := name.ParseReference(image); err != nil {
-			return fmt.Errorf("--image %s: %q is not an image reference: %w; nothing was changed", container, image, err)
+			shown := redact.Value(image)
+			return fmt.Errorf("--image %s: %q is not an image reference: %s; nothing was changed", container, shown, strings.ReplaceAll(err.Error(), image, shown))
 		}
 		if _, twice := w.Images[container]; twice {
 			return cli.Usagef("--image names container %q twice", container)
