@@ -90,8 +90,11 @@ func leakCases() map[string]leakCase {
 		"a Git repository":   inManifest(argoApp("api", "source: {repoURL: 'https://git.test/other.git?token=SECRET', path: api}"), "git.test/other.git"),
 		"an ApplicationSet": inManifest(argoSet("goTemplate: true, generators: [{list: {elements: [{a: b}]}}]", "api",
 			ownSource("api", "helm: {values: 'password: SECRET {{ .absent }}'}")), "{{ .absent }}"),
-		"a literal":       inKustomization("secretGenerator: [{name: db, literals: [a=SECRET, SECRET]}]", "expected key=value"),
-		"a generator":     inKustomization("secretGenerator: [{name: db, behavior: merge, literals: [a=SECRET]}]", "cannot merge or replace"),
+		"a literal":             inKustomization("secretGenerator: [{name: db, literals: [a=SECRET, SECRET]}]", "expected key=value"),
+		"a generator":           inKustomization("secretGenerator: [{name: db, behavior: merge, literals: [a=SECRET]}]", "cannot merge or replace"),
+		"a broken inline patch": inKustomization(`patchesStrategicMerge: ["stringData:\n  password: SECRET\n a: b"]`, "neither a file nor valid inline YAML"),
+		"a replacement": inKustomization("secretGenerator: [{name: db, literals: [a=SECRET]}]\nreplacements: [{targets: [{select: {kind: Deployment}}], "+
+			"source: {kind: Secret, fieldPath: data.a, options: {delimiter: ',', index: 1}}}]", "index 1 is out of bounds"),
 		"an inline patch": inKustomization("patches: [{patch: 'password: SECRET'}]", "unable to parse SM or JSON patch"),
 
 		"a template that fails":   inChart(`{{ fail (printf "%s is weak: %s" .Values.db.login (b64enc .Values.db.login)) }}`, "db: {login: SECRET}", "web/templates/a.yaml:1"),

@@ -8,6 +8,9 @@ type quotation struct {
 	with    string
 }
 
+// notInline replaces the error for inline YAML with a mistake, which Kustomize takes for the name of a file.
+const notInline = "an entry is neither a file nor valid inline YAML"
+
 // quotations has the libraries that Pace, Helm and Kustomize parse with. Input may contain any delimiter, so the patterns
 // rather take too much than too little.
 var quotations = []quotation{
@@ -30,8 +33,11 @@ var quotations = []quotation{
 	{regexp.MustCompile(`\[patch: "(?:[^"\\]|\\.)*"\]`), "an inline patch"},
 	{regexp.MustCompile(`(?s)(invalid literal source) .*(, expected key=value)`), "$1$2"},
 	{regexp.MustCompile(`(?s)(literal sources) \[.*\]`), "$1"},
+	{regexp.MustCompile(`line \[[\d ]*\] (has invalid utf8)`), "a line $1"},
+	{regexp.MustCompile(`(?s)(?:accumulation err='accumulating resources from|evalsymlink failure on) '[^']*(?:: |\n).*`), notInline},
+	{regexp.MustCompile(`(?s)(Transformer: )open (?:[^\n]*\n|\S*: [^\n']*: ).*`), "${1}" + notInline},
 	{regexp.MustCompile(`(?s)(: decoding) [\[{-].*`), "$1 a patch"},
-	{regexp.MustCompile(`(?s)(invalid utf8 bytes|one of patch and path|can't be set at the same time|must specify a target for patch|patch appears to be empty|expected 1 resource|' is missing|failed parsing --set\S* data)[ ,:;\n].*`), "$1"},
+	{regexp.MustCompile(`(?s)(invalid utf8 bytes|one of patch and path|can't be set at the same time|must specify a target for patch|patch appears to be empty|expected 1 resource|is out of bounds|' is missing|failed parsing --set\S* data)[ ,:;\n].*`), "$1"},
 	{regexp.MustCompile(`(?s)(: node contents:| in object [{\[&]).*`), ""},
 }
 

@@ -63,6 +63,7 @@ func TestMessagesKeepThePlaceAndTheCause(t *testing.T) {
 	check(t, Message, map[string]string{
 		"line 3: cannot unmarshal !!str `madeup` into int":         "line 3: cannot unmarshal !!str into int",
 		"json: cannot unmarshal number 73914682 into Go value":     "json: cannot unmarshal number into Go value",
+		"[f]: line [65 61 255] has invalid utf8 bytes : A=madeup":  "[f]: a line has invalid utf8 bytes",
 		"wrong node kind: node contents:\npassword: madeup":        "wrong node kind",
 		"a.yaml: Object 'Kind' is missing in '{\"a\":\"madeup\"}'": "a.yaml: Object 'Kind' is missing",
 		"into Go value of type map[string]interface {}":            "into Go value of type map[string]interface {}",
