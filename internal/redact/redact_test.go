@@ -72,7 +72,7 @@ func TestMessagesKeepThePlaceAndTheCause(t *testing.T) {
 
 func TestAnErrorKeepsItsCause(t *testing.T) {
 	t.Parallel()
-	_, invalid := url.Parse("https://bot:made/up@git.test")
+	_, invalid := url.ParseRequestURI("https://bot:made/up@git.test")
 	err := Error(errors.Join(invalid, fs.ErrNotExist))
 	if strings.Contains(err.Error(), "made") || !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("got %v, want the cause without the password", err)
