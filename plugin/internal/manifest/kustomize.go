@@ -17,7 +17,12 @@ func Kustomize(files filesys.FileSystem, folder string) ([]byte, error) {
 }
 
 // KustomizeWith is Kustomize with other options.
-func KustomizeWith(options *krusty.Options, files filesys.FileSystem, folder string) ([]byte, error) {
+func KustomizeWith(options *krusty.Options, files filesys.FileSystem, folder string) (text []byte, err error) {
+	defer func() { // some patches make the library panic
+		if cause := recover(); cause != nil {
+			err = fmt.Errorf("kustomize failed: %v", cause)
+		}
+	}()
 	limited := &limitedFiles{FileSystem: files}
 	built, err := krusty.MakeKustomizer(options).Run(limited, folder)
 	if limited.refusal != nil { // kustomize would bury it among the other things that it tried

@@ -3,7 +3,6 @@ package repository
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"path/filepath"
 	"slices"
 
@@ -71,12 +70,7 @@ func (r *repository) unbuilt(dir string, err error) *product {
 	return &product{used: r.partsOf(r.kustomizationIn(dir), map[string]bool{}), failure: new(notCounted(manifest.Unrendered, "cannot be built: "+brief(err)))}
 }
 
-func runKustomize(files filesys.FileSystem, dir string) (text []byte, err error) {
-	defer func() { // some patches make the library panic
-		if cause := recover(); cause != nil {
-			err = fmt.Errorf("kustomize failed: %v", cause)
-		}
-	}()
+func runKustomize(files filesys.FileSystem, dir string) ([]byte, error) {
 	options := krusty.MakeDefaultOptions()                // they allow no plugin, and no Helm
 	options.LoadRestrictions = types.LoadRestrictionsNone // as in Flux; mayRead is the limit
 	return manifest.KustomizeWith(options, files, dir)

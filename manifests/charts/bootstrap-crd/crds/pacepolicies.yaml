@@ -557,7 +557,7 @@ spec:
                 description: |-
                   Conditions are Ready, GateActive and NoneSlipped. The NodesHeld condition is added if the policy
                   taints new nodes. The Overlapped condition is added if an older policy applies to some of this
-                  policy's pods.
+                  policy's pods. The PacingWithheld condition is added if the policy asks for pacing in an installation without it.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
