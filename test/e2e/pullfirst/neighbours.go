@@ -142,6 +142,8 @@ func suspendGates(ctx context.Context, r *release) error {
 	}
 	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: r.Name, Name: "gated"}}
 	pod.Spec.Containers = []corev1.Container{{Name: "app", Image: r.Image("gated")}}
+	// The webhook would remove the gate, because the quota is ample. It does not receive pods with a label of Kueue.
+	pod.Labels = map[string]string{"kueue.x-k8s.io/queue-name": "none"}
 	gate.Hold(pod, time.Now(), time.Second)
 	if err := r.Client.Create(ctx, pod); err != nil {
 		return err
