@@ -104,10 +104,18 @@ func (b *bench) restart() *bench {
 // startBench starts a leader on a cluster.
 func startBench(t *testing.T, c client.WithWatch, clk *clocktesting.FakeClock) *bench {
 	t.Helper()
+	return startBenchWith(t, c, clk, Options{})
+}
+
+// startBenchWith is startBench for a leader with flags.
+func startBenchWith(t *testing.T, c client.WithWatch, clk *clocktesting.FakeClock, options Options) *bench {
+	t.Helper()
+	options.Namespace = v1alpha1.Namespace
+	options.Identity = "test"
 	recorder, metricsRegistry, registry := events.NewFakeRecorder(1000), prometheus.NewRegistry(), &fakeRegistry{manifests: 1}
 	m, trace := metrics.New(metricsRegistry), tape.New(math.MaxInt, func() int { return 0 })
 	turn := newTurn(turnConfig{
-		Options: Options{Namespace: v1alpha1.Namespace, Identity: "test"}, client: c, live: c, clock: clk, events: recorder, metrics: m,
+		Options: options, client: c, live: c, clock: clk, events: recorder, metrics: m,
 		engine:     tape.NewEngine(engine.Config{}, "test", trace),
 		registries: func(context.Context, *v1alpha1.PullBudget) (readings.Asker, error) { return registry, nil },
 		logins:     func(context.Context, string) ([]string, error) { return nil, nil },

@@ -31,7 +31,7 @@ func TestAnInstallationWithoutPacingHoldsNoPodForQuota(t *testing.T) {
 			policy := shop.Policy()
 			policy.Spec.PullFirst = &v1alpha1.PullFirst{Only: c.onlyPullsFirst}
 			b := makeBench(t, interceptor.Funcs{}, budget, policy, shop.Namespace(nil), shop.Node("n1"), shop.Pod(1))
-			b.turn.objects.installation.WithoutPacing = c.withoutPacing
+			b = startBenchWith(t, b.client, b.clock, Options{WithoutPacing: c.withoutPacing})
 			b.registry.answer = quota.Observation{Status: 200, Header: quota.Header{Limit: 100, HasLimit: true, HasRemaining: true, Window: time.Hour}}
 			for range 4 {
 				if err := b.take(10 * time.Second); err != nil {
