@@ -37,6 +37,8 @@ type poolUpgrade struct {
 	cluster *cluster.Cluster
 	pool    cluster.Pool
 	until   time.Time // nodes that were created until then are replaced
+	// noPrePulls is [upgrade.Cluster.NoPrePulls].
+	noPrePulls bool
 
 	drains   sync.WaitGroup
 	draining map[string]chan error // by node; each gets the result when its drain ends
@@ -58,6 +60,9 @@ var errGivenUp = errors.New("another user cancelled the drain")
 func (u *poolUpgrade) run(parent context.Context) error {
 	if err := u.begin(parent); err != nil {
 		return err
+	}
+	if u.noPrePulls {
+		u.s.Notef("Pace is installed without pacing, so it pre-pulls only in opted-in namespaces and in Enforce mode. Other pods are evicted as by `kubectl drain`.")
 	}
 	ctx, cancel := context.WithCancel(parent)
 	defer u.drains.Wait()
@@ -175,15 +180,15 @@ func (u *poolUpgrade) stillDraining() map[string]bool {
 // read reads the cluster, and marks nodes of the pool that have no mark yet.
 func (u *poolUpgrade) read(ctx context.Context) (upgrade.Cluster, error) {
 	c := u.cluster.Client
-	now := upgrade.Cluster{Now: u.s.Env.Now(), Draining: u.stillDraining(), Pool: u.pool.Has, AskController: true}
-	var noNodes, noPods, noBudgets, noPrePulls error
+	now := upgrade.Cluster{Now: u.s.Env.Now(), Draining: u.stillDraining(), Pool: u.pool.Has, AskController: true, NoPrePulls: u.noPrePulls}
+	var noNodes, noPods, noBudgets, unlisted error
 	now.Nodes, noNodes = cluster.List[corev1.Node](ctx, c, "nodes", &corev1.NodeList{}, nil)
 	now.Pods, noPods = cluster.List[corev1.Pod](ctx, c, "pods", &corev1.PodList{}, nil)
 	now.Budgets, noBudgets = cluster.List[policyv1.PodDisruptionBudget](ctx, c, "poddisruptionbudgets", &policyv1.PodDisruptionBudgetList{}, nil)
-	now.PrePulls, noPrePulls = cluster.List[v1alpha1.PrePull](ctx, c, "prepulls", &v1alpha1.PrePullList{}, nil)
+	now.PrePulls, unlisted = u.listPrePulls(ctx)
 	adds, noAdditions := kube.ReadAdditions(ctx, c)
 	now.Autoscaler = adds.Autoscaler
-	if err := errors.Join(noNodes, noPods, noBudgets, noPrePulls, noAdditions); err != nil {
+	if err := errors.Join(noNodes, noPods, noBudgets, unlisted, noAdditions); err != nil {
 		return now, err
 	}
 	u.adopt(now.Nodes)
@@ -200,6 +205,13 @@ func (u *poolUpgrade) read(ctx context.Context) (upgrade.Cluster, error) {
 	}
 	now.Affordable = sync.OnceValues(func() (int, string) { return u.affordable(ctx, &now) })
 	return now, nil
+}
+
+func (u *poolUpgrade) listPrePulls(ctx context.Context) ([]v1alpha1.PrePull, error) {
+	if u.noPrePulls {
+		return nil, nil
+	}
+	return cluster.List[v1alpha1.PrePull](ctx, u.cluster.Client, "prepulls", &v1alpha1.PrePullList{}, nil)
 }
 
 // change changes the marks of a node, and whether it takes pods.
@@ -308,7 +320,7 @@ func (u *poolUpgrade) show(steps []upgrade.Step) error {
 
 // giveUp ends the upgrade: nodes that it has closed take pods again, and no more images come to new nodes.
 func (u *poolUpgrade) giveUp(ctx context.Context) error {
-	all, err := cluster.List[v1alpha1.PrePull](ctx, u.cluster.Client, "prepulls", &v1alpha1.PrePullList{}, nil)
+	all, err := u.listPrePulls(ctx)
 	if err != nil {
 		return err
 	}

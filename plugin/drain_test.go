@@ -58,6 +58,8 @@ type world struct {
 	mu      sync.Mutex
 	evicted []string
 	lost    string // an image that its registry does not have any more
+	// coldEvictions lets a pod move to a node that lacks its image.
+	coldEvictions bool
 	// onTick happens before each look of the command.
 	onTick func(tick int)
 	ticks  int
@@ -192,7 +194,7 @@ func (w *world) evict(eviction *policyv1.Eviction) error {
 	i := slices.IndexFunc(nodes.Items, func(n corev1.Node) bool {
 		has := slices.ContainsFunc(n.Status.Images, func(i corev1.ContainerImage) bool { return i.Names[0] == pod.Spec.Containers[0].Image })
 		full := slices.ContainsFunc(pods.Items, func(p corev1.Pod) bool { return p.Spec.NodeName == n.Name })
-		return has && !full && !n.Spec.Unschedulable
+		return (has || w.coldEvictions) && !full && !n.Spec.Unschedulable
 	})
 	if i < 0 {
 		w.t.Errorf("pod %s was evicted, and no node has its image and room", pod.Name)

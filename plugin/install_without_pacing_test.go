@@ -1,15 +1,20 @@
 package plugin
 
 import (
+	"context"
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	admissionv1 "k8s.io/api/admissionregistration/v1"
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/pullpace/pace/manifests"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
@@ -74,4 +79,46 @@ func TestWithoutPacingIsRefusedWhileSomethingNeedsPacing(t *testing.T) {
 		h := newHarness(t, readyDeployments(), object)
 		h.expect(h.run("install", "--without-pacing"), ExitError, want, "nothing was changed")
 	}
+}
+
+// controllerWithoutPacing is in a cluster that still has the CRD of PrePulls, because it once had pacing.
+func controllerWithoutPacing() *appsv1.Deployment {
+	controller := deployment(cluster.ControllerName)
+	controller.Namespace = v1alpha1.Namespace
+	controller.Spec.Template.Spec.Containers[0].Args = []string{"controller", "--without-pacing"}
+	return controller
+}
+
+func TestPrePullNamesTheChoiceThatWithholdsIt(t *testing.T) {
+	t.Parallel()
+	withoutCRD := interceptor.Funcs{List: func(ctx context.Context, c client.WithWatch, list client.ObjectList, opts ...client.ListOption) error {
+		if _, isOurs := list.(*v1alpha1.PrePullList); isOurs {
+			return &meta.NoKindMatchError{}
+		}
+		return c.List(ctx, list, opts...)
+	}}
+	for _, h := range []*harness{newHarness(t, withoutCRD, pacedCluster()...), newHarness(t, interceptor.Funcs{}, pacedCluster(controllerWithoutPacing())...)} {
+		h.expect(h.run("prepull", "deploy/api", "-n", "shop", "--wait=false"), ExitError, "--without-pacing=false")
+		h.expect(h.run("prepull", "--new-nodes", "-n", "shop"), ExitError, "--without-pacing=false")
+	}
+}
+
+// The controller marks no pod here, as outside opted-in namespaces.
+func TestDrainWaitsForNoPrePullWithoutPacing(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		old, fresh := oldAndNew(1)
+		w := newWorld(t, append(old, controllerWithoutPacing())...)
+		w.coldEvictions = true
+		w.onTick = func(int) {
+			var prePulls v1alpha1.PrePullList
+			if err := w.client.List(t.Context(), &prePulls); err != nil || len(prePulls.Items) > 0 {
+				t.Errorf("%d PrePulls were created (%v)", len(prePulls.Items), err)
+			}
+			if err := w.client.Create(t.Context(), fresh[0].DeepCopyObject().(client.Object)); client.IgnoreAlreadyExists(err) != nil {
+				t.Error(err)
+			}
+		}
+		w.expect(w.run("drain", "nodepool/general"), ExitOK, "installed without pacing", "state=done nodes=1 left=0")
+	})
 }

@@ -213,7 +213,7 @@ func (o *prePullOptions) run(ctx context.Context, c *cluster.Cluster) (err error
 		return errors.Join(o.print(all...), fileErrs)
 	}
 	controller, err := cluster.ControllerOf(ctx, c.Client)
-	if err := cmp.Or(err, cluster.Working(controller, o.s.Env.Now(), o.s.Program())); err != nil {
+	if err := cmp.Or(err, cluster.Working(controller, o.s.Env.Now(), o.s.Program()), o.checkServed(ctx, c.Client)); err != nil {
 		return err
 	}
 	models := make([]view.PrePull, len(all))
@@ -259,6 +259,9 @@ func (o *prePullOptions) run(ctx context.Context, c *cluster.Cluster) (err error
 func (o *prePullOptions) runForNewNodes(ctx context.Context, c *cluster.Cluster) error {
 	p := o.prePull(c.Namespace)
 	if o.dry != "client" {
+		if err := o.checkServed(ctx, c.Client); err != nil {
+			return err
+		}
 		err := o.dry.Client(c.Client).Create(ctx, p, client.FieldOwner(cluster.FieldManager))
 		if err != nil && !apierrors.IsAlreadyExists(err) {
 			return fmt.Errorf("creating the PrePull: %w", err)
@@ -270,6 +273,20 @@ func (o *prePullOptions) runForNewNodes(ctx context.Context, c *cluster.Cluster)
 	}
 	o.s.Notef("Each new node will pre-pull the images that namespace %s runs in that node's pool. To stop this, run: %s", p.Namespace, shell.Command("kubectl delete prepull %s -n %s", p.Name, p.Namespace))
 	return o.finish(view.PrePull{Namespace: p.Namespace, Name: p.Name, State: view.Progressing, At: o.s.Env.Now()}, nil)
+}
+
+// servesPrePulls reports whether the controller carries out PrePulls. An installation without pacing does not, although it still has
+// their CRD if it once had pacing.
+func servesPrePulls(ctx context.Context, c client.Reader) bool {
+	err := c.List(ctx, &v1alpha1.PrePullList{}, client.Limit(1))
+	return !meta.IsNoMatchError(err) && !cluster.InstallationOf(ctx, c).WithoutPacing
+}
+
+func (o *prePullOptions) checkServed(ctx context.Context, c client.Reader) error {
+	if servesPrePulls(ctx, c) {
+		return nil
+	}
+	return fmt.Errorf("this installation of Pace does not support pre-pulls; run `%s install --without-pacing=false`", o.s.Program())
 }
 
 // showStep prints how far it is, if the output is for people. Programs get one answer at the end, from finish.
@@ -300,10 +317,7 @@ func (o *prePullOptions) price(ctx context.Context, c client.Client, p *v1alpha1
 		asked.Annotations = map[string]string{v1alpha1.AnnotationQuote: v1alpha1.AskQuote}
 		return asked
 	})
-	switch {
-	case meta.IsNoMatchError(refused):
-		return m, fmt.Errorf("%w: this installation of Pace does not support pre-pulls; run `%s install --without-pacing=false`", refused, o.s.Program())
-	case noAnswer != nil:
+	if noAnswer != nil {
 		m.Unknown = []string{"the cost, because the controller does not answer dry runs in this namespace"}
 	}
 	if refused != nil || noAnswer != nil {

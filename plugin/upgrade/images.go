@@ -7,6 +7,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/feedback"
@@ -23,6 +24,9 @@ const imagesFirst = "its images are being pre-pulled onto a new node"
 // markedWithin is how long the controller gets to mark the pods that it prepares. If it is later, their images may be pulled twice.
 const markedWithin = 10 * time.Second
 
+// requestAgainAfter keeps a request from ending while a pull still fails. Its pod would then look like one that the controller does not prepare.
+const requestAgainAfter = pullfirst.RequestLasts / 2
+
 // drainMark returns what the controller says about the move of a pod, or false if it says nothing.
 func drainMark(pod *corev1.Pod) (v1alpha1.DeletionMark, bool) {
 	mark, marked := gate.DeletionOf(pod)
@@ -38,7 +42,9 @@ func isPrepared(pod *corev1.Pod) bool {
 
 // awaitsController reports whether the controller still prepares pods of a node, and says so in the step.
 func (r *round) awaitsController(step *Step) bool {
-	mayMarkMore := r.Now.Sub(gate.PreparationRequestedAt(step.Node)) < markedWithin
+	requestedAt := gate.PreparationRequestedAt(step.Node)
+	step.Request = r.AskController && !requestedAt.IsZero() && r.Now.Sub(requestedAt) >= requestAgainAfter
+	mayMarkMore := step.Request || r.Now.Sub(requestedAt) < markedWithin
 	var failures []v1alpha1.FailedPull
 	waits := false
 	for _, pod := range r.moving[step.Name] {

@@ -7,6 +7,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/gate"
@@ -36,6 +37,7 @@ func TestPrePullsBringOnlyWhatTheControllerDoesNot(t *testing.T) {
 	for name, tc := range map[string]struct {
 		pods     []corev1.Pod
 		prePulls []v1alpha1.PrePull
+		small    bool // the installation has no PrePulls
 		after    time.Duration
 		want     string
 		othersGo bool
@@ -54,13 +56,16 @@ func TestPrePullsBringOnlyWhatTheControllerDoesNot(t *testing.T) {
 		},
 		"the image is gone":      {pods: []corev1.Pod{web(kept("NotFound"))}, after: late, want: "waiting: web:1 cannot be pulled (NotFound)", othersGo: true},
 		"the new node is broken": {pods: []corev1.Pod{web(kept("DNS"))}, after: late, want: "images: fails to pull docker.io/acme/web:1 (DNS)"},
+
+		"never marked, without PrePulls":      {pods: []corev1.Pod{web()}, small: true, after: late, want: "draining, drain", othersGo: true},
+		"the image is gone, without PrePulls": {pods: []corev1.Pod{web(kept("NotFound")), dns}, small: true, after: late, want: "waiting", othersGo: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			requested := node("old-1", gate.Cordon, func(n *corev1.Node) { gate.RequestPreparation(n, began) })
 			steps := Next(Cluster{
 				Nodes: []corev1.Node{requested, node("old-2"), node("new-1"), node("new-2")},
-				Pods:  append(tc.pods, pod("api", "old-2")), PrePulls: tc.prePulls, Now: began.Add(tc.after), AskController: true,
+				Pods:  append(tc.pods, pod("api", "old-2")), PrePulls: tc.prePulls, Now: began.Add(tc.after), AskController: true, NoPrePulls: tc.small,
 				Pool: func(*corev1.Node) bool { return true }, Affordable: func() (int, string) { return 1, "" },
 			})
 			want, why, _ := strings.Cut(tc.want, ": ")
@@ -71,5 +76,19 @@ func TestPrePullsBringOnlyWhatTheControllerDoesNot(t *testing.T) {
 				t.Errorf("old-2: %s; want a request: %t", describe(steps[1]), tc.othersGo)
 			}
 		})
+	}
+}
+
+// The command was stopped for longer than a request lasts, so the controller has removed the mark of a pod whose image is gone.
+func TestAnEndedRequestIsRepeatedBeforeAnyEviction(t *testing.T) {
+	t.Parallel()
+	requested := node("old-1", gate.Cordon, func(n *corev1.Node) { gate.RequestPreparation(n, began) })
+	steps := Next(Cluster{
+		Nodes: []corev1.Node{requested, node("new-1")}, Pods: []corev1.Pod{pod("web", "old-1")},
+		Now: began.Add(pullfirst.RequestLasts), AskController: true, NoPrePulls: true,
+		Pool: func(*corev1.Node) bool { return true }, Affordable: func() (int, string) { return 1, "" },
+	})
+	if step := steps[0]; !step.Request || step.Drain {
+		t.Errorf("old-1: %s; want another request, and no drain", describe(step))
 	}
 }
