@@ -11,6 +11,7 @@ import (
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/cli"
+	"github.com/pullpace/pace/plugin/internal/installation"
 	"github.com/pullpace/pace/plugin/internal/pricing"
 	"github.com/pullpace/pace/plugin/view"
 )
@@ -105,7 +106,7 @@ func (o *upgradeOptions) run(ctx context.Context, c *cluster.Cluster) error {
 	}
 	controller, err := cluster.ControllerOf(ctx, c.Client)
 	u := &poolUpgrade{upgradeOptions: o, cluster: c, pool: pool, draining: map[string]chan error{}, refused: map[string]error{}}
-	u.noPrePulls = !servesPrePulls(ctx, c.Client)
+	u.noPrePulls = !installation.ServesPrePulls(ctx, c.Client)
 	if o.cancel {
 		return cmp.Or(err, u.giveUp(ctx))
 	}

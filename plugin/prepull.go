@@ -29,6 +29,7 @@ import (
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/cli"
 	"github.com/pullpace/pace/plugin/internal/importer"
+	"github.com/pullpace/pace/plugin/internal/installation"
 	"github.com/pullpace/pace/plugin/internal/pricing"
 	"github.com/pullpace/pace/plugin/internal/workloads"
 	"github.com/pullpace/pace/plugin/setup"
@@ -275,15 +276,8 @@ func (o *prePullOptions) runForNewNodes(ctx context.Context, c *cluster.Cluster)
 	return o.finish(view.PrePull{Namespace: p.Namespace, Name: p.Name, State: view.Progressing, At: o.s.Env.Now()}, nil)
 }
 
-// servesPrePulls reports whether the controller carries out PrePulls. An installation without pacing does not, although it still has
-// their CRD if it once had pacing.
-func servesPrePulls(ctx context.Context, c client.Reader) bool {
-	err := c.List(ctx, &v1alpha1.PrePullList{}, client.Limit(1))
-	return !meta.IsNoMatchError(err) && !cluster.InstallationOf(ctx, c).WithoutPacing
-}
-
 func (o *prePullOptions) checkServed(ctx context.Context, c client.Reader) error {
-	if servesPrePulls(ctx, c) {
+	if installation.ServesPrePulls(ctx, c) {
 		return nil
 	}
 	return fmt.Errorf("this installation of Pace does not support pre-pulls; run `%s install --without-pacing=false`", o.s.Program())

@@ -1,4 +1,4 @@
-// Package installation has what the commands that install, change and remove Pace must agree on.
+// Package installation has what commands must agree on about an installation of Pace, above all those that change or remove it.
 package installation
 
 import (
