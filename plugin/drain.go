@@ -106,7 +106,7 @@ func (o *upgradeOptions) run(ctx context.Context, c *cluster.Cluster) error {
 	}
 	controller, err := cluster.ControllerOf(ctx, c.Client)
 	u := &poolUpgrade{upgradeOptions: o, cluster: c, pool: pool, draining: map[string]chan error{}, refused: map[string]error{}}
-	u.noPrePulls = !installation.ServesPrePulls(ctx, c.Client)
+	u.prePullsUnserved = !installation.ServesPrePulls(ctx, c.Client)
 	if o.cancel {
 		return cmp.Or(err, u.giveUp(ctx))
 	}

@@ -37,8 +37,8 @@ type poolUpgrade struct {
 	cluster *cluster.Cluster
 	pool    cluster.Pool
 	until   time.Time // nodes that were created until then are replaced
-	// noPrePulls is [upgrade.Cluster.NoPrePulls].
-	noPrePulls bool
+	// prePullsUnserved is [upgrade.Cluster.PrePullsUnserved].
+	prePullsUnserved bool
 
 	drains   sync.WaitGroup
 	draining map[string]chan error // by node; each gets the result when its drain ends
@@ -61,8 +61,8 @@ func (u *poolUpgrade) run(parent context.Context) error {
 	if err := u.begin(parent); err != nil {
 		return err
 	}
-	if u.noPrePulls {
-		u.s.Notef("Pace is installed without pacing, so it pre-pulls only in opted-in namespaces and in Enforce mode. Other pods are evicted as by `kubectl drain`.")
+	if u.prePullsUnserved {
+		u.s.Notef("Pace is installed without pacing, so it pre-pulls only in opted-in namespaces and in Enforce mode. All other pods are evicted without a pre-pull.")
 	}
 	ctx, cancel := context.WithCancel(parent)
 	defer u.drains.Wait()
@@ -180,15 +180,15 @@ func (u *poolUpgrade) stillDraining() map[string]bool {
 // read reads the cluster, and marks nodes of the pool that have no mark yet.
 func (u *poolUpgrade) read(ctx context.Context) (upgrade.Cluster, error) {
 	c := u.cluster.Client
-	now := upgrade.Cluster{Now: u.s.Env.Now(), Draining: u.stillDraining(), Pool: u.pool.Has, AskController: true, NoPrePulls: u.noPrePulls}
-	var noNodes, noPods, noBudgets, unlisted error
+	now := upgrade.Cluster{Now: u.s.Env.Now(), Draining: u.stillDraining(), Pool: u.pool.Has, AskController: true, PrePullsUnserved: u.prePullsUnserved}
+	var noNodes, noPods, noBudgets, noPrePulls error
 	now.Nodes, noNodes = cluster.List[corev1.Node](ctx, c, "nodes", &corev1.NodeList{}, nil)
 	now.Pods, noPods = cluster.List[corev1.Pod](ctx, c, "pods", &corev1.PodList{}, nil)
 	now.Budgets, noBudgets = cluster.List[policyv1.PodDisruptionBudget](ctx, c, "poddisruptionbudgets", &policyv1.PodDisruptionBudgetList{}, nil)
-	now.PrePulls, unlisted = u.listPrePulls(ctx)
+	now.PrePulls, noPrePulls = u.listPrePulls(ctx)
 	adds, noAdditions := kube.ReadAdditions(ctx, c)
 	now.Autoscaler = adds.Autoscaler
-	if err := errors.Join(noNodes, noPods, noBudgets, unlisted, noAdditions); err != nil {
+	if err := errors.Join(noNodes, noPods, noBudgets, noPrePulls, noAdditions); err != nil {
 		return now, err
 	}
 	u.adopt(now.Nodes)
@@ -208,7 +208,7 @@ func (u *poolUpgrade) read(ctx context.Context) (upgrade.Cluster, error) {
 }
 
 func (u *poolUpgrade) listPrePulls(ctx context.Context) ([]v1alpha1.PrePull, error) {
-	if u.noPrePulls {
+	if u.prePullsUnserved {
 		return nil, nil
 	}
 	return cluster.List[v1alpha1.PrePull](ctx, u.cluster.Client, "prepulls", &v1alpha1.PrePullList{}, nil)

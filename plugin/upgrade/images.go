@@ -24,7 +24,8 @@ const imagesFirst = "its images are being pre-pulled onto a new node"
 // markedWithin is how long the controller gets to mark the pods that it prepares. If it is later, their images may be pulled twice.
 const markedWithin = 10 * time.Second
 
-// requestAgainAfter keeps a request from ending while a pull still fails. Its pod would then look like one that the controller does not prepare.
+// requestAgainAfter is when a request is renewed. If it ended while a pull still fails, the controller would remove the pod's mark, and
+// the pod would look like one that it does not prepare.
 const requestAgainAfter = pullfirst.RequestLasts / 2
 
 // drainMark returns what the controller says about the move of a pod, or false if it says nothing.
@@ -40,7 +41,7 @@ func isPrepared(pod *corev1.Pod) bool {
 	return marked && mark.State == v1alpha1.DeletionReleased && (reason == core.Warm || reason == core.Override)
 }
 
-// awaitsController reports whether the controller still prepares pods of a node, and says so in the step.
+// awaitsController reports whether the controller still prepares pods of a node, and says so in the step. It also renews an old request.
 func (r *round) awaitsController(step *Step) bool {
 	requestedAt := gate.PreparationRequestedAt(step.Node)
 	step.Request = r.AskController && !requestedAt.IsZero() && r.Now.Sub(requestedAt) >= requestAgainAfter
@@ -62,6 +63,9 @@ func (r *round) awaitsController(step *Step) bool {
 
 // awaitsPrePulls reports whether PrePulls must still bring images for pods of a node, and adds those that are missing to the step.
 func (r *round) awaitsPrePulls(step *Step, prePulls []*v1alpha1.PrePull, missing []lack) bool {
+	if r.PrePullsUnserved {
+		return false
+	}
 	missing = slices.DeleteFunc(missing, func(l lack) bool { return isPrepared(l.pod) || bringAll(prePulls, l.pod) })
 	step.Bring = prePullsOf(step.Node, missing)
 	waits := len(step.Bring) > 0

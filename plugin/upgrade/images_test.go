@@ -37,7 +37,7 @@ func TestPrePullsBringOnlyWhatTheControllerDoesNot(t *testing.T) {
 	for name, tc := range map[string]struct {
 		pods     []corev1.Pod
 		prePulls []v1alpha1.PrePull
-		small    bool // the installation has no PrePulls
+		unserved bool // nobody carries out PrePulls
 		after    time.Duration
 		want     string
 		othersGo bool
@@ -57,15 +57,15 @@ func TestPrePullsBringOnlyWhatTheControllerDoesNot(t *testing.T) {
 		"the image is gone":      {pods: []corev1.Pod{web(kept("NotFound"))}, after: late, want: "waiting: web:1 cannot be pulled (NotFound)", othersGo: true},
 		"the new node is broken": {pods: []corev1.Pod{web(kept("DNS"))}, after: late, want: "images: fails to pull docker.io/acme/web:1 (DNS)"},
 
-		"never marked, without PrePulls":      {pods: []corev1.Pod{web()}, small: true, after: late, want: "draining, drain", othersGo: true},
-		"the image is gone, without PrePulls": {pods: []corev1.Pod{web(kept("NotFound")), dns}, small: true, after: late, want: "waiting", othersGo: true},
+		"never marked, without PrePulls":      {pods: []corev1.Pod{web()}, unserved: true, after: late, want: "draining, drain", othersGo: true},
+		"the image is gone, without PrePulls": {pods: []corev1.Pod{web(kept("NotFound")), dns}, unserved: true, after: late, want: "waiting", othersGo: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			requested := node("old-1", gate.Cordon, func(n *corev1.Node) { gate.RequestPreparation(n, began) })
 			steps := Next(Cluster{
 				Nodes: []corev1.Node{requested, node("old-2"), node("new-1"), node("new-2")},
-				Pods:  append(tc.pods, pod("api", "old-2")), PrePulls: tc.prePulls, Now: began.Add(tc.after), AskController: true, NoPrePulls: tc.small,
+				Pods:  append(tc.pods, pod("api", "old-2")), PrePulls: tc.prePulls, Now: began.Add(tc.after), AskController: true, PrePullsUnserved: tc.unserved,
 				Pool: func(*corev1.Node) bool { return true }, Affordable: func() (int, string) { return 1, "" },
 			})
 			want, why, _ := strings.Cut(tc.want, ": ")
@@ -85,7 +85,7 @@ func TestAnEndedRequestIsRepeatedBeforeAnyEviction(t *testing.T) {
 	requested := node("old-1", gate.Cordon, func(n *corev1.Node) { gate.RequestPreparation(n, began) })
 	steps := Next(Cluster{
 		Nodes: []corev1.Node{requested, node("new-1")}, Pods: []corev1.Pod{pod("web", "old-1")},
-		Now: began.Add(pullfirst.RequestLasts), AskController: true, NoPrePulls: true,
+		Now: began.Add(pullfirst.RequestLasts), AskController: true, PrePullsUnserved: true,
 		Pool: func(*corev1.Node) bool { return true }, Affordable: func() (int, string) { return 1, "" },
 	})
 	if step := steps[0]; !step.Request || step.Drain {

@@ -43,8 +43,8 @@ type Cluster struct {
 	// AskController says that the caller carries out [Step.Request]. PrePulls are then only for the pods that the controller does not
 	// prepare.
 	AskController bool
-	// NoPrePulls says that nobody would carry out a PrePull. Such pods are then evicted without their images.
-	NoPrePulls bool
+	// PrePullsUnserved says that nobody would carry out a PrePull. Pods that the controller does not prepare are then evicted without one.
+	PrePullsUnserved bool
 }
 
 // Step is what to do about one old node.
@@ -127,7 +127,7 @@ func (r *round) goOn(step *Step) {
 		if homeless != nil && len(prePulls) == 0 {
 			return // the room is gone, so it begins again
 		}
-		if !r.awaitsController(step) && (r.NoPrePulls || !r.awaitsPrePulls(step, prePulls, missing)) {
+		if !r.awaitsController(step) && !r.awaitsPrePulls(step, prePulls, missing) {
 			r.drain(step)
 		}
 	}

@@ -1,4 +1,4 @@
-// Package installation has what commands must agree on about an installation of Pace, above all those that change or remove it.
+// Package installation has what the commands that install, change, inspect and remove Pace must agree on.
 package installation
 
 import (
