@@ -173,7 +173,7 @@ func TestWhatIsLeftOutOrAssumedIsNamed(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct{ manifests, code, says string }{
 		"no DaemonSet":        {web(40, ""), "NoDaemonSets", "no DaemonSet"},
-		"some DaemonSets":     {app("DaemonSet", "logs", "", ""), "OtherDaemonSets", "besides"},
+		"some DaemonSets":     {app("DaemonSet", "logs", "", ""), "OtherDaemonSets", "only the DaemonSets that are counted"},
 		"image sizes":         {web(1, ""), "ImageSize", "100 MB"},
 		"the network":         {web(1, ""), "Network", "10Gbps"},
 		"a published limit":   {strings.ReplaceAll(web(1, ""), "acme/", "public.ecr.aws/acme/"), "PublishedRateLimit", "public.ecr.aws"},

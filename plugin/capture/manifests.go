@@ -66,7 +66,7 @@ func DraftManifests(m Manifests, name string, names Names, plan Plan) (*draft.Sc
 		if err := s.adopt(plan); err != nil {
 			return nil, err
 		}
-		s.assumeDaemonSets()
+		s.assumeDaemonSets(isReadInFull(m.Files))
 		s.assumeRegistriesRun(m.Files.Surroundings.Exposures, m.Namespace)
 		return s.draftAssumed(name), nil
 	})
@@ -153,14 +153,14 @@ func (s *capture) shortenNames() {
 }
 
 // assumeDaemonSets says that only the DaemonSets of the files run. That matters most if the files have none, and nodes join.
-func (s *capture) assumeDaemonSets() {
+func (s *capture) assumeDaemonSets(isReadInFull bool) {
 	a := scenario.Assumption{
 		Code: "OtherDaemonSets", Weight: scenario.Assumed,
-		Message: "No DaemonSets are assumed to run besides those in the manifests.",
+		Message: "The cluster is assumed to have only the DaemonSets that are counted.",
 		Action:  "Add the manifests of your CNI, logging and monitoring agents with another -f, or " + readTheCluster,
 	}
 	none := len(s.namesOf(func(w *workload) bool { return w.owner.Kind == daemonSetKind })) == 0
-	if none && (s.pools[0].added > 0 || s.plan.ReplaceNodes) {
+	if none && isReadInFull && (s.pools[0].added > 0 || s.plan.ReplaceNodes) {
 		a.Code = "NoDaemonSets"
 		a.Weight = scenario.LeftOut
 		a.Message = "The manifests have no DaemonSet for these nodes, although a cluster's DaemonSets pull on every new node, and often cause most pulls."

@@ -18,9 +18,11 @@ type omissionWording struct {
 	cause           manifest.Cause
 	noun            string
 	message, action string
+	weight          scenario.Weight // of a remark; LeftOut if it is empty
 }
 
-// omissionWordings has the causes in the order in which a user should see to them.
+// omissionWordings has the causes in the order in which they matter. Those that a flag or a correction removes come first, then those
+// that may hide a DaemonSet, and last those that concern a known number of pods.
 func omissionWordings() []omissionWording {
 	const render = "Add the rendered manifests with another -f, or " + readTheCluster
 	return []omissionWording{{
@@ -44,6 +46,14 @@ func omissionWordings() []omissionWording {
 		message: "No object was found in %s.",
 		action:  "Check the path, or the command that should have printed the manifests.",
 	}, {
+		cause: manifest.FailedCommand, noun: "file",
+		message: "An error message stands in place of manifests in %s.",
+		action:  "Run the command that wrote the file again.",
+	}, {
+		cause: manifest.MisnamedKustomization, noun: "kustomization",
+		message: "The pods of %s are not counted, because kustomize does not read a file of that name.",
+		action:  "Rename the file to kustomization.yaml.",
+	}, {
 		cause: manifest.OtherRepository, noun: "object",
 		message: "The pods of %s are not counted, because their manifests are in other repositories.",
 		action:  "Name a copy of each repository with `plan --checkout URL=DIRECTORY`, or add the rendered manifests with another -f.",
@@ -61,40 +71,40 @@ func omissionWordings() []omissionWording {
 		action:  render,
 	}, {
 		cause: manifest.Unread, noun: "path",
-		message: "The pods in %s are not counted, because they are templates, links or directories that were not read.",
-		action:  "Add the rendered output of a template, or the target of a link, with another -f. Check out submodules. `simulate import` needs -R for subdirectories.",
+		message: "The pods in %s are not counted, because Pace has not read or run them.",
+		action:  "Add their manifests with another -f, and name them with `plan --accept`.",
+	}, {
+		cause: manifest.UnknownKind, noun: "object",
+		message: "Pace does not know whether pods come from %s.",
+		action:  "Add the manifests of any pods that they start with another -f, and name the objects with `plan --accept`, or " + readTheCluster,
+	}, {
+		cause: manifest.UncountedImage, noun: "image",
+		message: "The pulls of %s are not counted, because the manifests mention such an image, but no pod template uses it.",
+		action:  "Add the manifests of any pods that run them with another -f, and name the objects with `plan --accept`, or " + readTheCluster,
 	}, {
 		cause: manifest.UnknownPods, noun: "place",
 		message: "Some pods are not counted, because the manifests leave their images or their number open in %s.",
 		action:  "Complete these objects, or " + readTheCluster,
 	}, {
-		cause: manifest.UncountedImage, noun: "image",
-		message: "The pulls of %s are not counted, because the manifests mention such an image, but no pod template uses it.",
-		action:  "Add a manifest for the pods that run each image, or " + readTheCluster,
+		cause: manifest.MorePods, noun: "image",
+		message: "An operator may start more pods with %s that the manifests also mention outside of an image field.",
+		action:  "To count the pods that run, " + readTheCluster,
+	}, {
+		cause: manifest.Example, noun: "place",
+		message: "The pods in %s are not counted, because they may be examples, tests or unused files.",
+		action:  "Name what you deploy with `plan --choose PATH`, which leaves out the others.",
 	}, {
 		cause: manifest.OperatorImage, noun: "object",
 		message: "Some images of %s are not counted, because an operator chooses them.",
 		action:  "Set the images in these objects, or " + readTheCluster,
 	}, {
-		cause: manifest.MorePods, noun: "image",
-		message: "An operator may start more pods with %s that the manifests also mention outside of an image field.",
-		action:  "To count the pods that run, " + readTheCluster,
-	}, {
-		cause: manifest.Redefined, noun: "workload",
-		message: "A later definition replaces that of %s.",
-		action:  "Give them different namespaces if both run, or import the manifests of one cluster at a time.",
-	}, {
 		cause: manifest.UnusedAutoscaler, noun: "autoscaler",
 		message: "The pods of %s are not counted, because the target or the maximum is not known.",
 		action:  "Add the workloads that they scale with another -f, and set their maximums.",
 	}, {
-		cause: manifest.UnknownKind, noun: "object",
-		message: "Pace does not know whether pods come from %s.",
-		action:  "Add the manifests of their pods with another -f and accept the objects, or " + readTheCluster,
-	}, {
-		cause: manifest.Example, noun: "place",
-		message: "The pods in %s are not counted, because they may be examples, tests or unused files.",
-		action:  "Count those that you deploy with `plan --choose PATH`, and accept the others.",
+		cause: manifest.Redefined, noun: "workload",
+		message: "A later definition replaces that of %s.",
+		action:  "Give them different namespaces if both run, or import the manifests of one cluster at a time.",
 	}}
 }
 
@@ -103,6 +113,13 @@ func remarkWordings() []omissionWording {
 	return []omissionWording{{
 		cause: manifest.Chosen, noun: "alternative",
 		message: "The verdict is about %s that you chose.",
+	}, {
+		cause: manifest.Unreached, noun: "place",
+		message: "The verdict leaves out %s that nothing in the input deploys.",
+		action:  "Add those that you apply by hand with another --choose.",
+	}, {
+		cause: manifest.BoundedHelper, noun: "helper image", weight: scenario.Assumed,
+		message: "Operators are assumed to run %s once for each object that may need one, and not on every node.",
 	}, {
 		cause: manifest.DefaultValues, noun: "chart",
 		message: "Default values are used for %s.",
@@ -129,8 +146,15 @@ func remarkWordings() []omissionWording {
 // assumeOmissions names what the files have and their workloads lack.
 func (s *capture) assumeOmissions(files manifest.Result) {
 	open := view.Where(files.Omissions, func(o manifest.Omission) bool { return !o.Accepted })
-	for _, wording := range omissionWordings() {
-		s.assumeOfPrivate(wording.noun, wording.assumption(scenario.NotCounted, open))
+	// What nothing seems to deploy matters least, within a cause and among the causes.
+	deployed := view.Where(open, func(o manifest.Omission) bool { return !o.Unreached })
+	open = append(deployed, view.Where(open, func(o manifest.Omission) bool { return o.Unreached })...)
+	for _, isDeployed := range []bool{true, false} {
+		for _, wording := range omissionWordings() {
+			if slices.ContainsFunc(deployed, func(o manifest.Omission) bool { return o.Cause == wording.cause }) == isDeployed {
+				s.assumeOfPrivate(wording.noun, wording.assumption(scenario.NotCounted, open))
+			}
+		}
 	}
 	var accepted []string
 	for _, o := range files.Omissions {
@@ -143,7 +167,7 @@ func (s *capture) assumeOmissions(files manifest.Result) {
 		Message: "The verdict leaves out %s that you accepted.",
 	})
 	for _, wording := range remarkWordings() {
-		s.assumeOfPrivate(wording.noun, wording.assumption(scenario.LeftOut, files.Remarks))
+		s.assumeOfPrivate(wording.noun, wording.assumption(cmp.Or(wording.weight, scenario.LeftOut), files.Remarks))
 	}
 }
 
@@ -180,6 +204,11 @@ func distinct(texts []string) []string {
 // isIncomplete reports whether the files have something that is neither counted nor accepted.
 func isIncomplete(files manifest.Result) bool {
 	return slices.ContainsFunc(files.Omissions, func(o manifest.Omission) bool { return !o.Accepted })
+}
+
+// isReadInFull reports whether nothing of the files is missing, accepted or left out by a choice.
+func isReadInFull(files manifest.Result) bool {
+	return len(files.Omissions) == 0 && !slices.ContainsFunc(files.Remarks, func(o manifest.Omission) bool { return o.Cause == manifest.Unreached })
 }
 
 // assumeOperators names what the files leave to operators.

@@ -29,6 +29,9 @@ type Outcome struct {
 	Reason string
 	// Command counts the part. It is empty if there is no such command.
 	Command string
+	// Unreached says why nothing seems to deploy the part, or is empty. It may be applied by hand, so it forbids an all-clear like
+	// any other, until the user has chosen what is deployed.
+	Unreached string
 }
 
 // Entry is one part of the input, with its outcome.
@@ -52,6 +55,7 @@ func (e Entry) Handle() string { return cmp.Or(e.Name, e.Source) }
 type entry struct {
 	Entry
 	omissions []Omission // any of them outweighs the Outcome
+	unreached string     // see Outcome.Unreached
 	hasItems  bool       // it is a List, whose items have entries instead
 }
 
@@ -72,6 +76,7 @@ func (r *Reader) Enter(source, name string, outcome Outcome) {
 // conclude gives an entry the outcome that the caller of the Reader has found.
 func (r *Reader) conclude(e *entry, outcome Outcome) {
 	e.Outcome = outcome
+	e.unreached = cmp.Or(outcome.Unreached, e.unreached)
 	if outcome.List == NotCounted {
 		subject := e.Handle()
 		if !slices.Contains([]Cause{Alternative, Example, EmptyInput, Remote}, outcome.Cause) { // their cause says it all
@@ -95,6 +100,9 @@ func (e *entry) mayStartPods() bool {
 
 // isAccepted reports whether the user has named an omission: by its cause, its object, its kind, its file, or a directory.
 func (r *Reader) isAccepted(e *entry, cause Cause) bool {
+	if cause == MisnamedKustomization && r.isAccepted(e, Unrendered) { // the wider code includes it
+		return true
+	}
 	kind, _, _ := strings.Cut(e.Name, "/")
 	source := filepath.Clean(e.Source)
 	return slices.ContainsFunc(r.options.Accept, func(name string) bool {
@@ -112,10 +120,29 @@ func (r *Reader) closeAccount() (account []Entry, omissions []Omission) {
 		if e.List == NotCounted && len(e.omissions) == 0 {
 			r.omit(e, Omission{Cause: UnknownKind, Subject: e.Handle(), Reason: "is not known to Pace, and may start pods"}, "")
 		}
+		if e.unreached != "" && len(e.omissions) > 0 && !e.has(InvalidBudget) { // a PullBudget applies wherever it is
+			r.settle(e)
+		}
 		account = append(account, e.closed())
 		omissions = append(omissions, e.omissions...)
 	}
 	return account, omissions
+}
+
+// LeaveOutUnreached says that the user has chosen what is deployed. See [Outcome.Unreached].
+func (r *Reader) LeaveOutUnreached() { r.hasChoice = true }
+
+// settle leaves out an entry that nothing seems to deploy, or else notes that a choice would.
+func (r *Reader) settle(e *entry) {
+	if !r.hasChoice {
+		for i := range e.omissions {
+			e.omissions[i].Unreached = true
+		}
+		return
+	}
+	e.omissions = nil
+	e.Outcome = Outcome{List: NoPull, Reason: e.unreached}
+	r.Remark(Unreached, e.Handle())
 }
 
 // closed returns the entry with its omissions taken into account. An object of which only a part is counted is not counted.

@@ -79,8 +79,10 @@ func (r *Reader) omitPassedOver() {
 		case p.isLink:
 			r.options.Notef("%s: is a link to a directory, which -R does not follow; name it with another -f", p.path)
 			r.omit(r.enter(p.path, 0), Omission{Cause: Unread, Subject: p.path}, "the pods in "+p.path+", which is a link to a directory")
+		case IsTemplate(filepath.Base(p.path)):
+			r.omit(r.enter(p.path, 0), Omission{Cause: Unread, Subject: p.path + ": may be a template"}, "")
 		default:
-			r.omit(r.enter(p.path, 0), Omission{Cause: Unread, Subject: p.path}, "")
+			r.omit(r.enter(p.path, 0), Omission{Cause: Unread, Subject: p.path + ": is a directory, which needs -R"}, "")
 		}
 	}
 }

@@ -26,10 +26,7 @@ func (f foreign) advice() string {
 	return f.what + ". Run: " + f.command
 }
 
-var (
-	helmField    = regexp.MustCompile(`^helm$`)
-	clusterTools = regexp.MustCompile(`^(kind\.x-k8s\.io|k3d\.io|ctlptl\.dev|eksctl\.io|(kubeadm|kops)\.k8s\.io|k0sctl\.k0sproject\.io)$`)
-)
+var helmField = regexp.MustCompile(`^helm$`)
 
 // asForeign recognizes a document that looks like an object, but is the input or the output of a tool and is never applied to a
 // cluster. It returns nil for any other document.
@@ -47,7 +44,7 @@ func (r *Reader) asForeign(o *object, n *yaml.Node, u *unstructured.Unstructured
 	}
 	// The images and counts in these files are those of machines and builds.
 	switch {
-	case clusterTools.MatchString(group):
+	case RoleOf(u) == ClusterConfig:
 		return &foreign{source: o, what: "describes a cluster, not a workload"}
 	case group == "skaffold":
 		// The manifests that it names are found beside it, but the values of its charts are in this file.

@@ -11,67 +11,21 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-// This file has what is known to cause no pull. Whatever it lacks is not counted, so a missing name costs the user a flag, and a
-// wrong name could cost an outage.
-
-var (
-	// inertKinds are the kinds of Kubernetes that start no pod, and change no pull or wait of one.
-	inertKinds = strings.Fields(`
-		APIService ClusterRole ClusterRoleBinding ConfigMap CSIDriver CustomResourceDefinition Endpoints EndpointSlice Event
-		FlowSchema Ingress IngressClass Lease Namespace NetworkPolicy PersistentVolume PodSecurityPolicy PriorityLevelConfiguration
-		Role RoleBinding Secret Service StorageClass ValidatingAdmissionPolicy ValidatingAdmissionPolicyBinding
-		ValidatingWebhookConfiguration VolumeAttributesClass`)
-	// inertGroups are API groups in which no kind starts a pod.
-	inertGroups = strings.Fields(`
-		apiextensions.k8s.io apiregistration.k8s.io autoscaling.k8s.io snapshot.storage.k8s.io
-		bitnami.com cert-manager.io trust.cert-manager.io external-secrets.io generators.external-secrets.io
-		secrets-store.csi.x-k8s.io secrets.hashicorp.com onepassword.com externaldns.k8s.io
-		image.toolkit.fluxcd.io notification.toolkit.fluxcd.io source.toolkit.fluxcd.io source.extensions.fluxcd.io
-		networking.istio.io security.istio.io telemetry.istio.io linkerd.io policy.linkerd.io
-		traefik.io traefik.containo.us configuration.konghq.com k8s.nginx.org cilium.io crd.projectcalico.org projectcalico.org
-		metallb.io k8s.cni.cncf.io cloud.google.com networking.gke.io elbv2.k8s.aws route.openshift.io security.openshift.io
-		constraints.gatekeeper.sh templates.gatekeeper.sh backstage.io`)
-	// inertResources are such kinds in groups whose other kinds may start pods.
-	inertResources = strings.Fields(`
-		AlertmanagerConfig.monitoring.coreos.com PodMonitor.monitoring.coreos.com Probe.monitoring.coreos.com
-		PrometheusRule.monitoring.coreos.com ScrapeConfig.monitoring.coreos.com ServiceMonitor.monitoring.coreos.com
-		PodMonitoring.monitoring.googleapis.com
-		GrafanaDashboard.grafana.integreatly.org GrafanaDatasource.grafana.integreatly.org GrafanaFolder.grafana.integreatly.org
-		VMPodScrape.operator.victoriametrics.com VMRule.operator.victoriametrics.com VMServiceScrape.operator.victoriametrics.com
-		BackendTLSPolicy.gateway.networking.k8s.io GatewayClass.gateway.networking.k8s.io GRPCRoute.gateway.networking.k8s.io
-		HTTPRoute.gateway.networking.k8s.io ReferenceGrant.gateway.networking.k8s.io TCPRoute.gateway.networking.k8s.io
-		TLSRoute.gateway.networking.k8s.io UDPRoute.gateway.networking.k8s.io
-		BackendTrafficPolicy.gateway.envoyproxy.io ClientTrafficPolicy.gateway.envoyproxy.io SecurityPolicy.gateway.envoyproxy.io
-		HTTPProxy.projectcontour.io AppProject.argoproj.io AnalysisTemplate.argoproj.io ClusterAnalysisTemplate.argoproj.io
-		ClusterTriggerAuthentication.keda.sh TriggerAuthentication.keda.sh KafkaTopic.kafka.strimzi.io KafkaUser.kafka.strimzi.io
-		EC2NodeClass.karpenter.k8s.aws NodePool.karpenter.sh`)
-)
-
-func isInert(u *unstructured.Unstructured) bool {
-	kind, group := u.GetKind(), u.GroupVersionKind().Group
-	isBuiltIn := !strings.Contains(group, ".") || strings.HasSuffix(group, ".k8s.io")
-	return isBuiltIn && slices.Contains(inertKinds, kind) || slices.Contains(inertGroups, group) || slices.Contains(inertResources, kind+"."+group)
-}
-
-// describesAllPods reports whether the controller of a kind is known to start only the pods that its objects describe. Other
-// operators may add an agent on each node, for a field as short as "fluentbit: {}".
-func describesAllPods(group, kind string) bool {
-	known := strings.Fields(`
-		actions.github.com actions.summerwind.dev agones.dev apps.openshift.io batch.volcano.sh flink.apache.org jobset.x-k8s.io keda.sh
-		kubeflow.org trainer.kubeflow.org leaderworkerset.x-k8s.io postgresql.cnpg.io ray.io serving.knative.dev sparkoperator.k8s.io tekton.dev
-		CloneSet.apps.kruise.io DaemonSet.apps.kruise.io StatefulSet.apps.kruise.io RabbitmqCluster.rabbitmq.com
-		Alertmanager.monitoring.coreos.com Prometheus.monitoring.coreos.com ThanosRuler.monitoring.coreos.com`)
-	return !strings.Contains(group, ".") || group == "argoproj.io" && kind != "ArgoCD" || slices.Contains(known, group) || slices.Contains(known, kind+"."+group)
-}
+// This file recognizes the documents that cause no pull.
 
 // dismissIfHarmless looks at an object in which no pods were found. n is its node.
 func (r *Reader) dismissIfHarmless(o *object, n *yaml.Node, u *unstructured.Unstructured) {
-	switch kind := u.GetKind(); {
+	switch kind, role := u.GetKind(), RoleOf(u); {
 	case kind == "":
 		r.dismissIfNoObject(o, n, u.Object)
-	case isInert(u):
+	case kind == "Status" && u.Object["status"] == "Failure": // the answer of an API server
+		r.omitFailure(o.at)
+	case role == Settings:
 		o.at.entry.dismiss("starts no pods")
-	case strings.HasSuffix(o.group, "kyverno.io") && !hasKey(n, changesPods):
+	case role.startsNoPods():
+		o.at.entry.dismiss("starts no pods")
+		r.ignoreImagesOf(o)
+	case role == Policy && !hasKey(n, changesPods):
 		o.at.entry.dismiss("only checks objects")
 		r.ignoreImagesOf(o)
 	case r.types.of(u) != nil && !bearsOnCount(kind):
@@ -85,6 +39,8 @@ var (
 	changesPods = regexp.MustCompile(`^(mutat|generat)`)
 	// installerFields matches the fields that tell a tool what to install.
 	installerFields = regexp.MustCompile(`(?i)^(apiVersion|helm.*|charts?|releases|kustomize|manifests)$|image`)
+	// podSpecFields matches the fields that little else but a workload or the values of a chart has.
+	podSpecFields = regexp.MustCompile(`^(apiVersion|containers|replicas|replicaCount)$`)
 	// valuesFile matches the files that usually have the values of a chart.
 	valuesFile = regexp.MustCompile(`(?i)(^|[/\\._-])values([/\\._-].*)?\.ya?ml$`)
 	// toolFile matches the names of the files of well-known tools, some of which name images or are not valid YAML.
@@ -98,7 +54,11 @@ var (
 // error message of a tool instead. So only a file that was found in a directory passes for having nothing to do with pods.
 func (r *Reader) dismissIfNoObject(o *object, n *yaml.Node, fields map[string]any) {
 	reason := otherFormat(fields)
-	if reason == "" && o.at.Found && !describesPods(n) && !hasKey(n, installerFields) && !IsValuesFile(o.at.Name) {
+	mayHavePods := describesPods(n) || hasKey(n, installerFields)
+	if filepath.Ext(o.at.Name) == ".json" { // installers are configured in YAML, and the JSON of any application may have an "image"
+		mayHavePods = hasKey(n, podSpecFields)
+	}
+	if reason == "" && o.at.Found && !mayHavePods && !IsValuesFile(o.at.Name) {
 		reason = "is not a Kubernetes object, and describes no pods"
 	}
 	if reason == "" {
@@ -131,6 +91,8 @@ func otherFormat(fields map[string]any) string {
 		return "is a CI workflow"
 	case has("openapi"), has("swagger"), has("asyncapi"):
 		return "describes an API"
+	case fields["apiVersion"] == int64(1):
+		return "configures Grafana"
 	case has("panels"), has("rows", "schemaVersion"):
 		return "is a dashboard"
 	case has("Pulled", "Digest"):
@@ -180,10 +142,24 @@ func Unrelated(path string, text []byte) string {
 	switch {
 	case IsValuesFile(path), strings.HasPrefix(filepath.Base(path), ".argocd-source"):
 		return ""
+	case FailedOutput(text) > 0 && !IsToolFile(path) && !(filepath.Ext(path) == ".json" && likeJSON.Match(text)): // an API's error is a common fixture
+		return ""
 	case !podWords.Match(text):
 		return "has no Kubernetes object, and describes no pods"
 	case IsToolFile(path) && !(bytes.Contains(text, []byte("apiVersion")) && bytes.Contains(text, []byte("metadata"))):
 		return "configures another tool"
 	}
 	return ""
+}
+
+// includesText matches the directives with which a template takes its text from another file.
+var includesText = regexp.MustCompile(`(?i)\b(include|import|extends|template|load|lookup|toYaml|to_(nice_)?yaml)\b`)
+
+// yamlKey matches a line with a key of YAML.
+var yamlKey = regexp.MustCompile(`(?m)^[ -]*[\w.-]+:(\s|$)`)
+
+// IsUnrelatedTemplate reports whether a template such as prometheus.yml.j2 plainly makes no manifests and no values of a chart.
+func IsUnrelatedTemplate(path string, text []byte) bool {
+	made := strings.TrimSuffix(path, filepath.Ext(path))
+	return IsManifest(made) && yamlKey.Match(text) && !includesText.Match(text) && Unrelated(made, text) != ""
 }

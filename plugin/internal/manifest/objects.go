@@ -27,6 +27,7 @@ type object struct {
 	controller OwnerKey // zero if it has none
 	workloads  []Workload
 	references []reference
+	instances  int  // see instancesOf
 	skipped    bool // it has nothing to do with pods
 }
 
@@ -75,6 +76,7 @@ func (r *Reader) addObject(at place, n *yaml.Node, u *unstructured.Unstructured)
 	at.Metadata.addTo(u)
 	o := &object{at: at, line: n.Line, key: OwnerKey{Kind: u.GetKind(), Namespace: u.GetNamespace(), Name: u.GetName()}, group: u.GroupVersionKind().Group}
 	o.subject = strings.TrimSpace(u.GetKind() + " " + cmp.Or(u.GetName(), u.GetGenerateName()))
+	o.instances = instancesOf(u)
 	if o.subject == "" {
 		o.subject = fmt.Sprintf("the object that begins in line %d", at.linesAbove+n.Line)
 	}
@@ -182,7 +184,7 @@ func (r *Reader) interpret(o *object, u *unstructured.Unstructured, typed any) (
 		r.unrendered = append(r.unrendered, toRender)
 		return true, nil
 	}
-	if installs(u) {
+	if RoleOf(u) == Installer || IsHelmfile(u) {
 		r.omitInstalled(o)
 	}
 	if u.GetKind() == "" {

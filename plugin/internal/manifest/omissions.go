@@ -2,8 +2,6 @@ package manifest
 
 import (
 	"fmt"
-	"slices"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
@@ -20,6 +18,8 @@ type Omission struct {
 	// Accepted says that the user has named the omission. Handle is a name for that.
 	Accepted bool
 	Handle   string
+	// Unreached says that nothing seems to deploy it, so that a choice would leave it out.
+	Unreached bool
 }
 
 // Cause says why something is omitted. It is the code of an assumption.
@@ -36,6 +36,8 @@ const (
 	// UnrenderedChart is a Helm chart, and Unrendered any other object that a tool turns into manifests.
 	UnrenderedChart Cause = "UnrenderedCharts"
 	Unrendered      Cause = "UnrenderedManifests"
+	// MisnamedKustomization is a kustomization in a file that kustomize does not read.
+	MisnamedKustomization Cause = "MisnamedKustomizations"
 	// UnknownValues are settings of a chart that the files lack, or that Pace does not apply.
 	UnknownValues Cause = "UnknownValues"
 	// Rejected is a document or a file with an error.
@@ -44,6 +46,8 @@ const (
 	InvalidBudget Cause = "InvalidPaceObjects"
 	// EmptyInput is a source that the user has named, and that has no object.
 	EmptyInput Cause = "EmptyInput"
+	// FailedCommand is the message of a tool in place of its output.
+	FailedCommand Cause = "FailedCommands"
 	// Unread is a subdirectory, a link or a template in a directory that was read.
 	Unread Cause = "UnreadFiles"
 	// Example has pods, and is in a place from which repositories seldom deploy.
@@ -72,6 +76,10 @@ const (
 	UnsimulatedKind Cause = "OtherKinds"
 	// Chosen is an alternative that the user has chosen.
 	Chosen Cause = "ChosenAlternatives"
+	// Unreached is what nothing that the user has chosen deploys, and what would otherwise not be counted.
+	Unreached Cause = "UnreachedFiles"
+	// BoundedHelper is an operator's helper, which is counted with the most pods that it can have.
+	BoundedHelper Cause = "HelperPods"
 	// AssumedCheckout is a repository that is taken to be the directory that was read.
 	AssumedCheckout Cause = "SameRepository"
 	// AbsentValues is an optional ConfigMap or Secret of which the files know nothing.
@@ -105,17 +113,9 @@ func (r *Reader) leaveOut(cause Cause, o *object, why string) {
 	r.omit(o.at.entry, Omission{Cause: cause, Subject: o.subject + ": " + why, Reason: why}, o.subject+": "+why)
 }
 
-// installs reports whether an object has a tool install manifests from elsewhere, and Pace knows no command that renders them.
-func installs(u *unstructured.Unstructured) bool {
-	if u.GetKind() == "" {
-		return len(mapsIn(u.Object["releases"])) > 0 // a helmfile
-	}
-	return slices.Contains(strings.Fields(`
-		ApplicationSet.argoproj.io App.kappctrl.k14s.io Bundle.fleet.cattle.io Chart.helm.k0sproject.io
-		ClusterExtension.olm.operatorframework.io FluxInstance.fluxcd.controlplane.io GitRepo.fleet.cattle.io
-		HelmChartProxy.addons.cluster.x-k8s.io HelmOp.fleet.cattle.io IstioOperator.install.istio.io
-		PackageInstall.packaging.carvel.dev Release.helm.crossplane.io RepoSync.configsync.gke.io
-		ResourceSet.fluxcd.controlplane.io RootSync.configsync.gke.io Subscription.operators.coreos.com`), u.GroupVersionKind().GroupKind().String())
+// IsHelmfile reports whether a document lists releases for Helmfile or a similar tool.
+func IsHelmfile(u *unstructured.Unstructured) bool {
+	return u.GetKind() == "" && len(mapsIn(u.Object["releases"])) > 0
 }
 
 // omitInstalled records the manifests that an object installs.

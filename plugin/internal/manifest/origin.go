@@ -27,6 +27,8 @@ type Origin struct {
 	Metadata Metadata
 	// Scope tells apart namesakes without a namespace, which are installed separately.
 	Scope string
+	// Unreached says why nothing seems to deploy the text, or is empty. See [Outcome.Unreached].
+	Unreached string
 	// Outcomes says what became of the objects that deploy other manifests. The Reader handles those that it lacks.
 	Outcomes map[ID]*Outcome
 }
@@ -86,7 +88,7 @@ func Images(u *unstructured.Unstructured) (images []string, hasPods bool) {
 	if kind := u.GetKind(); kind == "" || kind == "Secret" || kind == "CustomResourceDefinition" || countMappings(u.Object) > maxMappings {
 		return nil, false
 	}
-	if group := u.GroupVersionKind().Group; group == "skaffold" || group == v1alpha1.Group || clusterTools.MatchString(group) {
+	if group := u.GroupVersionKind().Group; group == "skaffold" || group == v1alpha1.Group || RoleOf(u) == ClusterConfig {
 		return nil, false
 	}
 	workloads, err := parseWorkloads(u, nil, func(OwnerKey) (int64, []string) { return 0, nil })

@@ -199,9 +199,6 @@ func (s *podSets) podsIn(part map[string]any, named bool) int64 {
 	return pods
 }
 
-// notPods are kinds whose replicas are machines or copies of data, and kinds that only name images.
-var notPods = regexp.MustCompile(`(?i)^(image(repository|policy)|.*(topic|volume|blockpool|autoscaler))\.|\.(cluster\.x-k8s|machine\.openshift|karpenter)\.`)
-
 // anyWorkloads describes the pods of a kind that Pace does not know. What the object leaves open is taken from the pods
 // that it has, or else that others of its kind have.
 func anyWorkloads(u *unstructured.Unstructured, owned OwnedPods) ([]Workload, error) {
@@ -216,7 +213,7 @@ func (s *podSets) workloads(u *unstructured.Unstructured, found []podSet, owned 
 		return nil, exceeds(maxContainers, "containers in one object")
 	}
 	templated := slices.ContainsFunc(found, podSet.isTemplated)
-	onlyTemplates := isInert(u) || notPods.MatchString(u.GroupVersionKind().GroupKind().String()) || kube.KindOf(u.GetKind()).Short != ""
+	onlyTemplates := RoleOf(u).startsNoPods() || notPods.MatchString(u.GroupVersionKind().GroupKind().String()) || kube.KindOf(u.GetKind()).Short != ""
 	found = slices.DeleteFunc(found, func(p podSet) bool { return !p.templated && (onlyTemplates || templated && !p.counted) })
 	subject, self := u.GetKind()+" "+name, OwnerKey{Kind: u.GetKind(), Namespace: u.GetNamespace(), Name: name}
 	countedBy := s.countedBy(subject)

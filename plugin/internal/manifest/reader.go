@@ -67,6 +67,7 @@ type Reader struct {
 	remarks     []Omission
 	remarked    map[Omission]bool
 	leftOut     []string // pods that no workload stands for
+	hasChoice   bool     // see LeaveOutUnreached
 
 	surroundings Surroundings
 
@@ -145,6 +146,9 @@ func (r *Reader) AddBuilt(from Origin, text []byte) {
 func (r *Reader) parse(f file) {
 	before := len(r.entries)
 	text, objectsInNotes := withoutHelmText(f.text)
+	if r.options.Scenario && r.omitFailedOutput(f.from, text) {
+		return
+	}
 	for d := range documents(text) {
 		if r.refusal != nil {
 			return
@@ -157,7 +161,7 @@ func (r *Reader) parse(f file) {
 	}
 	switch {
 	case slices.ContainsFunc(r.entries[before:], func(e *entry) bool { return !e.hasItems }):
-	case f.from.Found:
+	case f.from.Found && (f.from.Rendered || len(r.entries) == before): // a failed `kubectl get` prints an empty List
 		r.Enter(f.from.Name, "", Outcome{List: NoPull, Reason: "has no objects"})
 	default:
 		r.Enter(f.from.Name, "", Outcome{Cause: EmptyInput, Reason: "has no objects"})
@@ -204,6 +208,7 @@ type place struct {
 // entered returns the place with a new entry, for what begins in a line of the document.
 func (r *Reader) entered(at place, line int) place {
 	at.entry = r.enter(at.Name, at.linesAbove+max(line, 1))
+	at.entry.unreached = at.Unreached
 	if at.Rendered {
 		at.entry.Line = 0
 	}

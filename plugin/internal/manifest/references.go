@@ -25,6 +25,8 @@ type reference struct {
 var (
 	// imageName matches names such as --engine-image, SIDECAR_IMAGES, imageRef and RELATED_IMAGE_PROXY.
 	imageName = regexp.MustCompile(`(?i)(images?|[-_.]img|^img)([-_.]?(name|ref|reference|uri|url|repo|repository|override))?$|^related_image`)
+	// addressName matches the names of values that are a place, such as a repository of charts in a registry.
+	addressName = regexp.MustCompile(`(?i)(ur[il]|registry|endpoint|address|host|server|mirror|charts?|charts?[-_.]?repo(sitory)?)$`)
 	// imageVerb matches the word before an image in scripts and Dockerfiles.
 	imageVerb = regexp.MustCompile(`^(pull|run|FROM)$`)
 	// assignment matches what may stand between a name and its value, in YAML, JSON, TOML and shell.
@@ -41,14 +43,11 @@ var (
 		`mariadb|maven|memcached|mongo|mysql|nats|nginx|node|openjdk|perl|php|postgres|python|rabbitmq|redis|registry|ruby|rust|traefik|ubuntu):[1-4]?\d([.-][\w.-]+)?$`)
 	// notImage matches files, media types, taints, labels, settings and numbers.
 	notImage = regexp.MustCompile(`(?i)\.(png|jpe?g|gif|svg|ico|webp|iso|img|qcow2|raw|tar|t?gz|ya?ml|json|go|py|sh|conf|txt|log)(:\d+)?$|^image/|kubernetes\.io/` +
-		`|:(no(schedule|execute)|prefernoschedule|true|false)$|^(true|false|yes|no|on|off|none|null|auto|default|always|never|latest)$|^version:|^[\d.:/-]+$`)
+		`|:(no(schedule|execute)|prefernoschedule|true|false)$|^(true|false|yes|no|on|off|none|null|auto|default|always|never|latest|enabled|disabled)$|^version:|^[\d.:/-]+$`)
 )
 
 // withoutImages are fields whose text is no image, or is an image of the past. Helm prints "Pulled" for a chart from a registry.
 var withoutImages = regexp.MustCompile(`^(apiVersion|Pulled|labels|matchLabels|nodeSelector|selector|managedFields|binaryData|kubectl\.kubernetes\.io/last-applied-configuration)$`)
-
-// namesOthersImages matches the kinds that list images for a purpose other than running them.
-var namesOthersImages = regexp.MustCompile(`^(ImageRepository|ImagePolicy|Kustomization|Component|Event|Node)$`)
 
 // referencesIn returns the images that an object mentions, in the order of its fields' names.
 func referencesIn(u *unstructured.Unstructured) []reference {
@@ -128,7 +127,8 @@ func (s *referenceSearch) inMapping(mapping map[string]any, name string, isField
 
 // isImageName reports whether the value of a field, flag or variable of that name is an image.
 func isImageName(name string) bool {
-	return hasImageWord(name) && imageName.MatchString(name)
+	isScope := strings.Contains(name, ":") // such as read:image
+	return hasImageWord(name) && !isScope && imageName.MatchString(name)
 }
 
 func hasImageWord(name string) bool {
@@ -158,6 +158,7 @@ func (s *referenceSearch) inText(text, name string, isField bool) {
 		c.named = c.named || named
 		c.alone = c.alone || isList && (rest == "" || rest[0] == ',')
 		c.aboutImages = c.alone && (hasImageWord(name) || hasImageWord(before.last))
+		c.isAddress = strings.Contains(word, "/") && addressName.MatchString(cmp.Or(before.last, name))
 		if !isKey && c.isImage() {
 			s.add(c.text, named && isField)
 		}
@@ -223,6 +224,7 @@ type candidate struct {
 	text        string
 	named       bool // the name before it says that it is one
 	alone       bool // it is a whole value, and not a word among others
+	isAddress   bool // the name before it says that it is a place
 	aboutImages bool // it is the whole value of a name such as IMAGE_WORKER, which may also be a setting
 }
 
@@ -245,13 +247,13 @@ func (c candidate) isImage() bool {
 	case c.named:
 		likely = hasPath || tag != "" || c.alone && !strings.Contains(repository, ".")
 	case hasHost:
-		likely = tag != "" || registries.WellKnown(first)
+		likely = tag != "" || registries.WellKnown(first) && !c.isAddress
 	case hasPath:
 		likely = versionTag.MatchString(tag) || c.alone && !noTagOrPort.MatchString(tag)
 	case c.aboutImages:
 		likely = versionTag.MatchString(tag) || !noTagOrPort.MatchString(tag)
-	default:
-		likely = c.alone && !strings.Contains(repository, ".") && releaseTag.MatchString(tag)
+	default: // "migrate:latest" is a command
+		likely = c.alone && slices.Contains(officialImages, repository) && releaseTag.MatchString(tag)
 	}
 	return likely && !notImage.MatchString(c.text)
 }

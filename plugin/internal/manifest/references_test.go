@@ -44,6 +44,10 @@ func TestImagesOutsideOfTemplatesAreNamed(t *testing.T) {
 		container(`env: [{name: HELPER, value: "redis:7"}], args: [--runner, "node:22", "docker run --rm postgres:16 psql"]`):             "node:22 postgres:16 redis:7",
 
 		// None of these is an image.
+		configMap("url: ghcr.io/acme/charts\nchartRepo: quay.io/acme/charts"):                                                                                                    "",
+		container(`env: [{name: REGISTRY, value: ghcr.io/acme/team}]`):                                                                                                           "",
+		container(`args: [knex, "migrate:latest", "npm run build:v2", "--target=deploy:1.0"]`):                                                                                   "",
+		configMap("scopes: [read:image, read:tap]\nsidecarImage: disabled"):                                                                                                      "",
 		container(`args: ["redis:6379", "nginx:80", "bastion:22", "retries:3"]`):                                                                                                 "",
 		container(`args: ["--db=db:5432", "--svc=shop/api:8080", "--url=https://a.test/b:1", "--taint=nvidia.com/gpu:NoSchedule", "--net=10.0.0.0/8", "/a/b:1.0"]`):              "",
 		container(`env: [{name: IMAGE_PULL_POLICY, value: Always}, {name: SCAN_IMAGES, value: "true"}, {name: LOGO_IMAGE, value: img/a.png}, {name: IMAGE_API, value: "i:80"}]`): "",

@@ -63,6 +63,10 @@ func (r *Reader) omitUnrendered(hasWorkloads bool) {
 			at.entry.dismiss(AlreadyRendered)
 			continue
 		}
+		if u.isMisnamed() && !r.isPiped(at.Name) {
+			r.omitMisnamed(u, hasWorkloads)
+			continue
+		}
 		pace := r.instead(u.source)
 		if marked && hasWorkloads { // the output is recognized, so the command can read the object's own file too
 			pace = r.options.Command + sourceFlags(r.options.Sources)
@@ -77,6 +81,22 @@ func (r *Reader) omitUnrendered(hasWorkloads bool) {
 		r.options.Notef("%v", how)
 		r.omit(at.entry, omission, fmt.Sprintf("the pods from line %d of %s, which must be rendered first", at.linesAbove+u.source.line, at.Name))
 	}
+}
+
+// isMisnamed reports whether the object is a kustomization in a file that kustomize does not read.
+func (u unrendered) isMisnamed() bool {
+	return u.source.group == "kustomize.config.k8s.io" && !IsKustomization(filepath.Base(u.source.at.Name))
+}
+
+func (r *Reader) omitMisnamed(u unrendered, hasWorkloads bool) {
+	const why = "cannot be built, because kustomize does not read a file of that name: rename it to kustomization.yaml"
+	at := u.source.at
+	if !hasWorkloads {
+		r.addError(at, at.errorAt(u.source.line, why))
+		return
+	}
+	r.options.Notef("%v", at.errorAt(u.source.line, why))
+	r.omit(at.entry, Omission{Cause: MisnamedKustomization, Subject: at.Name, Reason: why}, "the pods of "+at.Name+", which "+why)
 }
 
 // instead returns the command for manifests that replace an object, and that have no mark to show it. It keeps all other input.

@@ -7,9 +7,12 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
 	"github.com/pullpace/pace/internal/redact"
 	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/cluster"
+	"github.com/pullpace/pace/plugin/view"
 )
 
 // Result is what all files together would start.
@@ -64,14 +67,19 @@ func (r *Reader) Result(namespace string) Result {
 	}
 	r.linkRollouts(index)
 	r.applyAutoscalers(index)
+	var helperJobs []Workload
+	if r.options.Scenario {
+		helperJobs = r.countHelpers()
+	}
 	result := Result{Unpriced: r.findUnpriced(), Surroundings: r.surroundings}
 	for _, o := range r.objects {
 		result.Workloads = append(result.Workloads, o.workloads...)
 		r.countWorkloads(o)
 	}
+	result.Workloads = append(result.Workloads, helperJobs...)
 	result.LeftOut = r.leftOut
-	result.Remarks = r.remarks
 	result.Account, result.Omissions = r.closeAccount()
+	result.Remarks = r.remarks
 	mayPullMore := func(w Workload) bool { return w.mayPullMore() || len(w.Unpriced) > 0 }
 	result.More = len(r.errs)+len(result.LeftOut)+len(result.Unpriced) > 0 || slices.ContainsFunc(result.Workloads, mayPullMore)
 	result.removeCredentials()
@@ -109,7 +117,7 @@ func (r *Reader) countWorkloads(o *object) {
 	} else if slices.ContainsFunc(o.workloads, Workload.isOpen) {
 		const why = "does not say how many pods it has"
 		r.omit(o.at.entry, Omission{Cause: UnknownPods, Subject: o.subject + ": " + why, Reason: why}, "")
-	} else if r.options.Scenario && !describesAllPods(o.group, o.key.Kind) {
+	} else if r.options.Scenario && !isBuiltInGroup(o.group) && roleOf(schema.GroupKind{Group: o.group, Kind: o.key.Kind}) != Complete {
 		const why = "has an operator that may start further pods"
 		r.omit(o.at.entry, Omission{Cause: UnknownPods, Subject: o.subject + ": " + why, Reason: why}, "")
 	}
@@ -232,7 +240,9 @@ func (r *Reader) findUnpriced() (others []Unpriced) {
 		}
 	}
 	reported := map[string]bool{}
-	for _, o := range r.objects {
+	// An image is reported for an object that is deployed, if any mentions it.
+	isUnreached := func(o *object) bool { return o.at.Unreached != "" }
+	for _, o := range slices.Concat(slices.DeleteFunc(slices.Clone(r.objects), isUnreached), view.Where(r.objects, isUnreached)) {
 		for _, ref := range o.references {
 			if reported[ref.image] || priced[ref.image] && ref.inImageField {
 				continue

@@ -91,7 +91,7 @@ func parseWorkloads(u *unstructured.Unstructured, typed any, owned OwnedPods) (a
 		all, err = parseRollout(u)
 	case known && len(containers) > 0:
 		all, err = parseTemplate(u, kind, spec, typed)
-	case u.GetKind() != "ConfigMap": // its keys may have any names, and it starts nothing
+	case u.GetKind() != "ConfigMap" && RoleOf(u) != Cloud: // the keys of a ConfigMap may have any names
 		all, err = anyWorkloads(u, owned)
 	}
 	for _, field := range []string{"replicas", "instances", "parallelism", "completions"} {
