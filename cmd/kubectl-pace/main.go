@@ -4,6 +4,7 @@ package main
 
 import (
 	"context"
+	"log"
 	"os"
 	"path/filepath"
 
@@ -22,7 +23,30 @@ func main() {
 		os.Exit(program.Main(stamp))
 	}
 	ctx, stop := plugin.Interruptible(context.Background())
-	code := plugin.Main(ctx, plugin.System().Stamped(stamp, digest))
+	code := plugin.Main(ctx, environment())
 	stop()
 	plugin.Exit(code)
+}
+
+func environment() plugin.Env {
+	env := plugin.System().Stamped(stamp, digest)
+	env.MuteLibraries = muteLibraries
+	return env
+}
+
+// muteLibraries implements Env.MuteLibraries. kustomize has no option against its warnings, so this replaces the standard error of the
+// whole process, which only a program that runs one command may do.
+func muteLibraries() (restore func()) {
+	null, err := os.OpenFile(os.DevNull, os.O_WRONLY, 0)
+	if err != nil {
+		return func() {}
+	}
+	stderr := os.Stderr
+	os.Stderr = null
+	log.SetOutput(null)
+	return func() {
+		os.Stderr = stderr
+		log.SetOutput(stderr)
+		null.Close()
+	}
 }

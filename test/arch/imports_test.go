@@ -157,7 +157,7 @@ type ban struct {
 func bans() []ban {
 	return []ban{
 		{path: "testing", except: []string{"test", "docs"}, why: "a program must not carry the flags of the test binary"},
-		{path: "log", except: []string{"test"}, why: "it is a global; code logs through logr from its context"},
+		{path: "log", except: []string{"test", "cmd/kubectl-pace"}, why: "it is a global, which only main may mute; code logs through logr from its context"},
 		{path: "math/rand", tests: true, why: "it is seeded globally; math/rand/v2 with a source of its own repeats"},
 		{path: "io/ioutil", tests: true, why: "os and io have it all"},
 		{path: "net/http/pprof", why: "it registers itself on a global mux"},

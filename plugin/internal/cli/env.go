@@ -35,6 +35,9 @@ type Env struct {
 	TempDir func() (string, error)
 	// Helm runs the user's helm, and returns its standard output.
 	Helm func(ctx context.Context, stdin []byte, args ...string) ([]byte, error)
+	// MuteLibraries discards what libraries write to the process's standard error, until restore is called. Err is not affected.
+	// It may be nil.
+	MuteLibraries func() (restore func())
 	// Tick returns a channel that fires every d, and a function that stops it.
 	Tick func(d time.Duration) (<-chan time.Time, func())
 	// Keys makes the terminal send each key at once, until restore is called. It fails if In is no terminal.

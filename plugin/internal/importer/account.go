@@ -59,7 +59,7 @@ func (o *Importer) Answer(result report.Result) report.Plan {
 	if o.Manifests.Given() {
 		plan.Input = inputOf(o.files.Account, further)
 	}
-	plan.Alternatives = view.Each(o.Manifests.repository.alternatives, func(a repository.Alternative) report.Alternative {
+	plan.Alternatives = view.Each(o.Manifests.repository.choices.Alternatives, func(a repository.Alternative) report.Alternative {
 		command := o.Manifests.repeat()
 		for _, name := range a.Choose {
 			command += shell.Command(" --choose %s", name)
@@ -72,6 +72,9 @@ func (o *Importer) Answer(result report.Result) report.Plan {
 	switch {
 	case !result.MayLackPulls(): // any other omission may hide a DaemonSet, so only the user can name it
 		plan.AcceptCommand = o.Manifests.repeat() + " --accept " + result.Missing()[0].Code
+	case len(further) == 0 && o.Manifests.repository.choices.Main != "" && onlyUnreached(o.files.Omissions):
+		plan.DoFirst = "Nothing in the input deploys what is not counted. Unless you apply it by hand, choose what you do deploy:"
+		plan.DoFirstCommand = o.Manifests.repeat() + shell.Command(" --choose %s", o.Manifests.repository.choices.Main)
 	case needsTheCluster(o.files.Omissions):
 		plan.DoFirst = "Much is not counted, so ask the live cluster: run `plan` without -f, -k and --nodes."
 		plan.DoFirstCommand = ""
@@ -79,12 +82,17 @@ func (o *Importer) Answer(result report.Result) report.Plan {
 	return plan
 }
 
+// onlyUnreached reports whether a choice would leave out all that is not counted.
+func onlyUnreached(omissions []manifest.Omission) bool {
+	return !slices.ContainsFunc(omissions, func(m manifest.Omission) bool { return !m.Accepted && !m.Unreached })
+}
+
 // needsTheCluster reports whether much is missing, and no flag adds it.
 func needsTheCluster(omissions []manifest.Omission) bool {
 	open := sets.New[string]()
 	for _, m := range omissions {
 		switch {
-		case m.Accepted, m.Cause == manifest.Example:
+		case m.Accepted, m.Unreached:
 		case m.Cause == manifest.Alternative, m.Cause == manifest.Remote:
 			return false
 		default:

@@ -9,10 +9,13 @@ import (
 	"slices"
 
 	"github.com/spf13/cobra"
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/plugin/capture"
+	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/cli"
 	"github.com/pullpace/pace/plugin/internal/draft"
 	"github.com/pullpace/pace/plugin/internal/inventory"
@@ -101,6 +104,9 @@ type Source struct {
 	draft   func(capture.Plan) (*draft.Scenario, error)
 	// Resized returns the same manifests on another number of nodes. It is nil for a cluster.
 	Resized func(nodes int) *Source
+	// WithDaemonSets returns the same manifests with a number of further DaemonSets, each with its own image from Docker Hub. It is
+	// nil for a cluster.
+	WithDaemonSets func(count int) *Source
 }
 
 // Read reads the manifests, or the cluster if the flags name none.
@@ -120,7 +126,9 @@ func (o *Importer) Read(ctx context.Context) (*Source, error) {
 	if err != nil {
 		return nil, err
 	}
+	stop := o.Session.ShowProgress(ctx, func() string { return "reading the cluster" })
 	live, err := inventory.New(c).ForSimulation(ctx, o.Session.Env.Now())
+	stop()
 	if err != nil {
 		return nil, err
 	}
@@ -140,7 +148,23 @@ func (o *Importer) onNodes(files capture.Manifests, names capture.Names, nodes i
 			return o.accepting(capture.DraftManifests(files, o.name, names, plan))
 		},
 		Resized: func(nodes int) *Source { return o.onNodes(files, names, nodes) },
+		WithDaemonSets: func(count int) *Source {
+			more := files
+			more.Files.Workloads = slices.Concat(files.Files.Workloads, furtherDaemonSets(count))
+			return o.onNodes(more, names, nodes)
+		},
 	}
+}
+
+func furtherDaemonSets(count int) (all []manifest.Workload) {
+	for i := range count {
+		d := &appsv1.Deployment{}
+		d.Kind = string(cluster.DaemonSet)
+		d.Name = fmt.Sprint("further-daemonset-", i+1)
+		d.Spec.Template.Spec.Containers = []corev1.Container{{Name: "agent", Image: "docker.io/example/" + d.Name + ":1"}}
+		all = append(all, manifest.Workload{Deployment: d})
+	}
+	return all
 }
 
 func (o *Importer) unlessAnonymous(budgets []v1alpha1.PullBudget) []v1alpha1.PullBudget {

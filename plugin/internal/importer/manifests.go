@@ -31,6 +31,8 @@ type ManifestReader struct {
 	s      *cli.Session
 	notes  []string         // for a scenario, they are kept and not printed
 	Reader *manifest.Reader // nil until files are read
+
+	rendering renderingProgress
 }
 
 // folders is the value of -k. Unlike -f, it takes a comma for a part of the name.
@@ -74,10 +76,15 @@ func (m *ManifestReader) validation() manifest.Validation {
 // ReadAll reads all files. It returns an error if there is no workload in them, or if they exceed a limit.
 func (m *ManifestReader) ReadAll(ctx context.Context, s *cli.Session, images map[string]string, owned manifest.OwnedPods) error {
 	m.s = s
+	defer s.ShowProgress(ctx, m.rendering.describe)()
+	if m.forScenario && s.Env.MuteLibraries != nil { // kustomize's warnings name no file, and would come before the verdict
+		defer s.Env.MuteLibraries()()
+	}
 	m.Reader = manifest.NewReader(m.options(images, owned))
 	paths := slices.Clone(m.files)
 	var built []repository.Built
 	for _, folder := range m.kustomize {
+		m.rendering.begin(folder)
 		text, err := s.Env.Kustomize(folder)
 		switch needsHelm := err != nil && strings.Contains(err.Error(), "--enable-helm"); {
 		case needsHelm && m.repository != nil:
@@ -100,6 +107,7 @@ func (m *ManifestReader) ReadAll(ctx context.Context, s *cli.Session, images map
 	} else if err := m.repository.read(ctx, m, paths, built); err != nil {
 		return err
 	}
+	m.rendering.end()
 	return m.Reader.Finish(slices.Concat(m.files, m.kustomize))
 }
 

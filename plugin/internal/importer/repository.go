@@ -19,7 +19,7 @@ type repositoryFlags struct {
 	checkouts []string
 	fetch     bool
 
-	alternatives []repository.Alternative // once the input is read
+	choices repository.Choices // once the input is read
 }
 
 // AddRepositoryFlags makes the command render directories, and answer even if it can count nothing. Call it after AddFlags.
@@ -28,7 +28,7 @@ func (m *ManifestReader) AddRepositoryFlags(cmd *cobra.Command) {
 	m.repository = f
 	flags := cmd.Flags()
 	flags.StringArrayVar(&f.accept, "accept", nil, "give a verdict without something that is not counted: an object such as Gateway/web, a kind, a path, or the code of an assumption; may be repeated")
-	flags.StringArrayVar(&f.choose, "choose", nil, "path or destination cluster to count, if a directory has alternatives such as staging and production; may be repeated")
+	flags.StringArrayVar(&f.choose, "choose", nil, "path or destination cluster to count; leaves out its alternatives, such as staging, and the files that nothing deploys; may be repeated")
 	flags.StringArrayVar(&f.values, "values", nil, "file with values for the charts that nothing else deploys; may be repeated")
 	flags.StringArrayVar(&f.checkouts, "checkout", nil, "URL=DIRECTORY of a repository that Flux or Argo CD deploys from; may be repeated")
 	flags.BoolVar(&f.fetch, "fetch", false, "download remote charts with helm, and the remote bases of kustomizations")
@@ -49,6 +49,7 @@ func (f *repositoryFlags) read(ctx context.Context, m *ManifestReader, paths []s
 	options := repository.Options{
 		Machine: repository.Machine{ReadText: m.s.ReadText, ReadDir: env.ReadDir, Disk: env.Disk, TempDir: env.TempDir, Helm: env.Helm},
 		Paths:   paths, Built: built, Choose: f.choose, Values: f.values, Checkouts: map[string]string{}, Fetch: f.fetch,
+		Progress: m.rendering.begin,
 	}
 	for _, checkout := range f.checkouts {
 		url, folder, _ := strings.Cut(checkout, "=")
@@ -57,7 +58,7 @@ func (f *repositoryFlags) read(ctx context.Context, m *ManifestReader, paths []s
 		}
 		options.Checkouts[url] = folder
 	}
-	f.alternatives, err = repository.Read(ctx, m.Reader, options)
+	f.choices, err = repository.Read(ctx, m.Reader, options)
 	if wrong, isUsage := errors.AsType[repository.UsageError](err); isUsage {
 		return cli.Usagef("%v", wrong)
 	}

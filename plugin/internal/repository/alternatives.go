@@ -63,16 +63,33 @@ func (x *root) excludes(y *root) bool {
 	a, b := x.contents, y.contents
 	programs := shared(a.programs, b.programs)
 	switch {
-	case x.form == chartForm && y.form == chartForm && x.files[0] == y.files[0]:
+	case x.sharesChartWith(y), x.sharesBaseWith(y):
 		return true
 	case a.workloads.areMostly(b.workloads), 2*programs > max(len(a.programs), len(b.programs)) && a.deployers.areMostly(b.deployers):
 		return true
-	case x.form == kustomizationForm && y.form == kustomizationForm && 2*programs > min(len(a.programs), len(b.programs)) && shared(a.files, b.files) > 0:
-		return true // overlays of one base
 	case x.form != y.form && programs > 1 && 2*programs > max(len(a.programs), len(b.programs)):
 		return true // one application, packaged in two ways
 	}
 	return a.inEnvironment && b.inEnvironment && inOtherEnvironments(x.path, y.path, programs > 0 || a.deploys && b.deploys && shared(a.files, b.files) > 0)
+}
+
+// covers reports whether a root has all workloads of another, as a whole application has those of its quick start. Two such roots
+// add up, unless the user has chosen the larger one.
+func (x *root) covers(y *root) bool {
+	b := y.contents
+	return x != y && x.source == y.source && !b.hasGaps && !b.deploys && len(b.workloads) > 0 && b.workloads.sharedWith(x.contents.workloads) == len(b.workloads)
+}
+
+// sharesChartWith reports whether two roots are one chart with different values.
+func (x *root) sharesChartWith(y *root) bool {
+	return x.form == chartForm && y.form == chartForm && x.files[0] == y.files[0]
+}
+
+// sharesBaseWith reports whether two roots are overlays of one base, with mostly the same images.
+func (x *root) sharesBaseWith(y *root) bool {
+	a, b := x.contents, y.contents
+	return x.form == kustomizationForm && y.form == kustomizationForm &&
+		2*shared(a.programs, b.programs) > min(len(a.programs), len(b.programs)) && shared(a.files, b.files) > 0
 }
 
 // rivalIndex has roots by what any alternative has in common with them, so that thousands need not be compared with each other.
@@ -104,6 +121,9 @@ func (index rivalIndex) hasRival(scope string, x *root) bool {
 type choice struct {
 	selected     []*root
 	passed       []passedRoot
+	picked       []*root                     // by the user
+	rejected     []*root                     // the alternatives to those
+	entries      map[string]*root            // the selected entry points, by the directories of their domains
 	clusters     map[string]manifest.Outcome // those that are not counted
 	alternatives []Alternative
 	known        map[string]bool // the values of Options.Choose that name something
@@ -118,11 +138,12 @@ type passedRoot struct {
 
 // choose selects the roots that the user has chosen, and those that have no alternative.
 func (r *repository) choose(roots []*root) *choice {
-	c := &choice{known: map[string]bool{}, clusters: map[string]manifest.Outcome{}}
+	c := &choice{known: map[string]bool{}, clusters: map[string]manifest.Outcome{}, entries: map[string]*root{}}
 	chosen := map[*root]string{}
 	for _, name := range r.Choose {
 		for _, x := range r.rootsAt(name, roots) {
 			chosen[x] = name
+			c.picked = append(c.picked, x)
 			c.known[name] = true
 		}
 	}
@@ -135,13 +156,14 @@ func (r *repository) choose(roots []*root) *choice {
 	}
 	var open []*root
 	for _, x := range roots {
-		winner := slices.IndexFunc(roots, func(y *root) bool { return chosen[y] != "" && y.excludes(x) })
+		winner := slices.IndexFunc(roots, func(y *root) bool { return chosen[y] != "" && (y.excludes(x) || y.covers(x)) })
 		switch {
 		case replaced[x]:
 			c.passed = append(c.passed, passedRoot{root: x, outcome: noPull(manifest.AlreadyRendered)})
 		case chosen[x] == "" && winner >= 0:
 			c.passed = append(c.passed, passedRoot{root: x, outcome: noPull("is an alternative to " + chosen[roots[winner]])})
 			c.chosen = append(c.chosen, chosen[roots[winner]])
+			c.rejected = append(c.rejected, x)
 		default:
 			open = append(open, x)
 		}
@@ -160,6 +182,11 @@ func (r *repository) choose(roots []*root) *choice {
 			c.passed = append(c.passed, passedRoot{root: x, outcome: notCounted(manifest.Alternative, "is one of several alternatives, and none is chosen")})
 		} else {
 			c.selected = append(c.selected, x)
+		}
+	}
+	for _, x := range c.selected {
+		for dir := range x.contents.domain {
+			c.entries[dir] = cmp.Or(c.entries[dir], x)
 		}
 	}
 	c.alternatives = r.alternativesOf(contested)

@@ -26,6 +26,7 @@ const (
 
 // application has the fields of an Application's spec that decide what it deploys.
 type application struct {
+	Project     any `json:"project"`
 	Destination struct {
 		Server    string `json:"server"`
 		Name      string `json:"name"`
@@ -127,6 +128,7 @@ func (g *rendering) followApplication(ctx context.Context, d *deployer) *manifes
 func (g *rendering) addSource(ctx context.Context, d *deployer, app application, s argoSource) *manifest.Outcome {
 	at, dir := d.at, ""
 	origin := manifest.Origin{Found: true, Namespace: app.Destination.Namespace, Scope: at.name}
+	s = buildEnvironmentOf(d, app, s).apply(s)
 	isRemoteChart := s.Chart != "" || strings.HasPrefix(s.RepoURL, "oci://")
 	if !isRemoteChart {
 		var failure *manifest.Outcome
@@ -149,7 +151,7 @@ func (g *rendering) addSource(ctx context.Context, d *deployer, app application,
 		return new(notCounted(manifest.Unrendered, "uses a plugin of Argo CD, which Pace does not run"))
 	case isRemoteChart || g.has(dir, chartFile) && (asksForHelm || g.kustomizationIn(dir) == ""):
 		rel, failure := g.argoRelease(d, at, app, s, dir)
-		return cmp.Or(g.addProduct(at, g.template(ctx, at, rel), origin, ""), failure)
+		return cmp.Or(g.addProduct(at, g.chartAt(ctx, at, rel), origin, ""), failure)
 	case g.kustomizationIn(dir) != "" && s.Directory == argoDirectory{}:
 		return g.addProduct(at, g.buildAsArgo(ctx, at, dir, s.Kustomize), origin, "")
 	case !g.isDir(dir):
@@ -184,9 +186,9 @@ func (g *rendering) argoRelease(d *deployer, at site, app application, s argoSou
 	}
 	for _, name := range s.Helm.ValueFiles {
 		l := valuesAt(dir, name)
-		// Pace does not know whether a URL, a pattern or the file of a particular cluster exists.
-		isOptional := s.Helm.IgnoreMissingValueFiles && !strings.Contains(name, "://") && !strings.Contains(name, "*") && !strings.Contains(name, everyCluster)
 		ref, inside, _ := strings.Cut(name, "/")
+		// Pace does not know whether a URL, a pattern or the file of a particular cluster exists.
+		isOptional := s.Helm.IgnoreMissingValueFiles && !strings.Contains(name, "://") && !strings.Contains(name, "*") && !strings.Contains(name, everyCluster) && !hasPlaceholder(inside)
 		switch i := slices.IndexFunc(app.Sources, func(other argoSource) bool { return "$"+other.Ref == ref }); {
 		case i >= 0:
 			path, in, missing := g.locate(d.at, app.Sources[i].at(inside))

@@ -17,6 +17,7 @@ type gitPath struct {
 	url      string // empty if the files do not have it
 	revision string
 	path     string
+	fromTop  bool // the path may only begin in the top directory that is known
 	isOwn    bool // the repository is the one that Flux was bootstrapped from
 }
 
@@ -51,6 +52,9 @@ func (g *rendering) locate(at site, p gitPath) (found string, in *source, failur
 		in = at.source
 	}
 	top := g.topWith(in, inside)
+	if p.fromTop && top != cmp.Or(in.top, in.dir) {
+		top = ""
+	}
 	where := strings.TrimSpace(p.path + " in " + cmp.Or(withoutUser(p.url), "its repository"))
 	if p.revision != "" {
 		where += " at " + p.revision

@@ -20,6 +20,7 @@ type contents struct {
 	domain    map[string]bool // see domainOf
 	programs  map[string]bool // the images without registry and tag, and the objects that deploy others, in its own output
 	deploys   bool            // it has objects of Flux or Argo CD
+	hasGaps   bool            // a part of it could not be rendered
 	matters   bool            // it has pods, or something that is not counted
 	// inEnvironment says that its path may name an environment.
 	inEnvironment bool
@@ -35,9 +36,9 @@ func newContents() contents {
 	return contents{files: map[string]bool{}, workloads: workloads{}, deployers: workloads{}, domain: map[string]bool{}, programs: map[string]bool{}}
 }
 
-// survey renders one root alone.
-func (r *repository) survey(ctx context.Context, x *root) contents {
-	g, c := r.render(ctx, []*root{x}, false), newContents()
+// look renders one root alone, without any download.
+func (r *repository) look(ctx context.Context, x *root, level detail) contents {
+	g, c := r.render(ctx, []*root{x}, level), newContents()
 	for file := range g.used {
 		c.files[file] = true
 	}
@@ -46,7 +47,8 @@ func (r *repository) survey(ctx context.Context, x *root) contents {
 			c.add(u, out)
 		}
 	}
-	c.matters = len(c.workloads)+len(g.gaps) > 0
+	c.hasGaps = len(g.gaps) > 0
+	c.matters = len(c.workloads) > 0 || c.hasGaps || level == outline && x.form != plainForm
 	c.domain = g.domainOf(x)
 	if r.targetOf(x.path) != "" { // a link neither includes its target, nor is an alternative to it
 		c = contents{files: map[string]bool{x.path: true}, matters: c.matters}
@@ -58,6 +60,7 @@ func (r *repository) survey(ctx context.Context, x *root) contents {
 func (c *contents) join(other contents) {
 	c.matters = c.matters || other.matters
 	c.deploys = c.deploys || other.deploys
+	c.hasGaps = c.hasGaps || other.hasGaps
 	maps.Copy(c.files, other.files)
 	maps.Copy(c.workloads, other.workloads)
 	maps.Copy(c.deployers, other.deployers)

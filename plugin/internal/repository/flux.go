@@ -67,6 +67,9 @@ func (g *rendering) followKustomization(ctx context.Context, d *deployer) *manif
 	if err := applySpec(d, d.object, &spec); err != nil {
 		return invalid(err)
 	}
+	if g.detail == outline && spec.Path == "" { // a patch is likely to set it
+		return nil
+	}
 	d.at.cluster = cmp.Or(spec.KubeConfig.SecretRef.Name, spec.KubeConfig.ConfigMapRef.Name, d.at.cluster)
 	dir, from, failure := g.locateInSource(d, spec.SourceRef, spec.Path)
 	if failure != nil {
@@ -78,6 +81,9 @@ func (g *rendering) followKustomization(ctx context.Context, d *deployer) *manif
 	if len(resources) == 0 { // such as a submodule that is not checked out
 		return new(notCounted(manifest.EmptyInput, "deploys "+g.show(dir)+", which has no manifests"))
 	}
+	if g.detail == outline {
+		return g.addProduct(d.at, g.outlineOf(slices.Concat(resources, g.componentsIn(dir, spec.Components, true))), manifest.Origin{}, "")
+	}
 	made := *g.buildAsFlux(ctx, d, spec, resources)
 	if made.failure != nil { // the build may not have got to all
 		made.used = slices.Clone(made.used)
@@ -86,7 +92,9 @@ func (g *rendering) followKustomization(ctx context.Context, d *deployer) *manif
 		}
 	}
 	if spec.PostBuild != nil {
-		made.text = g.variablesOf(d, *spec.PostBuild).substitute(made.text)
+		if v := g.variablesOf(d, *spec.PostBuild); v.applies(*spec.PostBuild) {
+			made.text = v.substitute(made.text)
+		}
 	}
 	return g.addProduct(d.at, &made, manifest.Origin{Found: true, Scope: d.at.name, Metadata: spec.CommonMetadata}, "")
 }
@@ -101,6 +109,10 @@ func (g *rendering) locateInSource(d *deployer, ref reference, inside string) (s
 		_ = applySpec(d, u, &spec) // it records a mistake
 	}
 	p := gitPath{url: spec.URL, revision: cmp.Or(spec.Ref.Commit, spec.Ref.Name, spec.Ref.Semver, spec.Ref.Tag, spec.Ref.Branch), path: cmp.Or(inside, ".")}
+	if !filepath.IsLocal(strings.TrimLeft(p.path, "/")) && p.path != "/" { // Flux takes ../agents for /agents
+		p.path = "." + path.Clean("/"+p.path)
+		p.fromTop = true
+	}
 	p.isOwn = ref.Name == "flux-system"
 	if kind := cmp.Or(ref.Kind, "GitRepository"); kind != "GitRepository" && !p.isOwn && g.checkouts[normalURL(p.url)] == nil {
 		return "", spec, new(notCounted(manifest.OtherRepository, "deploys from "+strings.TrimSpace(ref.String()+" "+withoutUser(p.url))+", which is not in the input"))

@@ -57,7 +57,7 @@ func (g *rendering) renderChartRoot(ctx context.Context, at site, x *root) *prod
 	} else if len(g.Values) == 0 {
 		g.remarks = append(g.remarks, manifest.Omission{Cause: manifest.DefaultValues, Subject: g.show(dir)})
 	}
-	return g.template(ctx, at, rel)
+	return g.chartAt(ctx, at, rel)
 }
 
 func (r *repository) chartName(dir string) string {
@@ -76,7 +76,7 @@ func (g *rendering) template(ctx context.Context, at site, rel release) *product
 		values, _ := json.Marshal(l.values) // cannot fail: it was JSON
 		key += fmt.Sprint("\n", l.path, l.inChart, string(values))
 	}
-	return g.cached(key, func() *product {
+	return g.cached(at.name, key, func() *product {
 		made := &product{}
 		if made.failure = g.runHelm(ctx, at, rel, made); made.failure != nil {
 			made.gaps = nil

@@ -68,8 +68,11 @@ func (g *rendering) followHelmRelease(ctx context.Context, d *deployer) *manifes
 	rel.layers = append(rel.layers, layer{values: spec.Values})
 	rel.skipHooks = spec.Install.DisableHooks && spec.Upgrade.DisableHooks
 	rel.withTests = spec.Test.Enable
-	made := *g.template(ctx, d.at, rel)
+	made := *g.chartAt(ctx, d.at, rel)
 	for _, p := range spec.PostRenderers {
+		if g.detail != exact {
+			break
+		}
 		if text, err := g.postRender(made.text, p); err == nil {
 			made.text = text
 		} else {

@@ -67,7 +67,7 @@ func (x objectIndex) addNames(u *object, field string, value any) {
 // isAbsent reports whether an object that the files lack can be taken not to exist, and records that guess.
 func (g *rendering) isAbsent(from dataReference) bool {
 	ref, mention := reference{Kind: from.Kind, Name: from.Name}, reference{Name: from.Name}
-	if !from.Optional || len(g.written[ref])+len(g.written[mention])+len(g.deployed[mention]) > 0 {
+	if !from.Optional || hasPlaceholder(from.Name) || len(g.written[ref])+len(g.written[mention])+len(g.deployed[mention]) > 0 {
 		return false
 	}
 	g.remarks = append(g.remarks, manifest.Omission{Cause: manifest.AbsentValues, Subject: ref.String()})

@@ -31,41 +31,51 @@ func (g *rendering) confine(ctx context.Context, at site, files *buildFiles, k *
 	dir, made := filepath.Dir(path), files.made
 	k.FixKustomization()
 	k.MetaData = cmp.Or(k.MetaData, &types.ObjectMeta{Name: "confined"}) // kustomize rejects one that has become empty
-	modernize(k, files, dir)
 	g.supplySecrets(k, files, dir)
 	for _, list := range []*[]string{&k.Resources, &k.Components} {
-		*list = slices.DeleteFunc(*list, func(entry string) bool {
-			if g.fetch || !remotePath.MatchString(entry) {
-				return false
-			}
-			made.gaps = append(made.gaps, gap{name: withoutUser(entry), outcome: g.remote("a download")})
-			return true
-		})
+		*list = slices.DeleteFunc(*list, func(entry string) bool { return remotePath.MatchString(entry) && !g.mayDownload(files, entry) })
+	}
+	for _, entry := range k.Resources {
+		if file := filepath.Join(dir, entry); g.isEmptyManifest(file) {
+			made.gaps = append(made.gaps, gap{name: g.show(file), outcome: emptyFile()})
+		}
 	}
 	loads := []any{k}
 	k.Validators = nil // they change nothing
 	for _, list := range []*[]string{&k.Generators, &k.Transformers} {
 		*list = slices.DeleteFunc(*list, func(entry string) bool {
-			configs, isBuiltIn := g.builtInConfigs(dir, entry)
-			if isBuiltIn {
+			configs := g.configsOf(ctx, at, dir, entry)
+			if len(configs) > 0 && !slices.ContainsFunc(configs, isPlugin) {
 				loads = append(loads, configs)
 				return false
 			}
-			name := "a plugin in " + g.show(path)
-			if file := filepath.Join(dir, entry); len(configs) > 0 && g.Disk.Exists(file) {
-				name = g.show(file)
-				made.used = append(made.used, file)
-			}
-			made.gaps = append(made.gaps, gap{name: name, outcome: g.withPlugins(dir)})
+			g.leaveOutPlugin(at, files, path, entry, configs)
 			return true
 		})
 	}
 	g.inflate(ctx, at, files, k, dir)
-	if url := urlIn(loads); url != "" && !g.fetch {
-		made.gaps = append(made.gaps, gap{name: withoutUser(url), outcome: g.remote("a download")})
+	if url := urlIn(loads); url != "" && !g.mayDownload(files, url) {
 		return errors.New("it needs a download")
 	}
+	if files.how.tolerant {
+		tolerateMissingObjects(k, files, dir)
+	}
 	return nil
+}
+
+// mayDownload reports whether kustomize may download something. If not, that becomes a gap.
+func (g *rendering) mayDownload(files *buildFiles, url string) bool {
+	if files.how.downloads {
+		files.hasDownloaded = true
+		return true
+	}
+	outcome := g.remote("a download")
+	if err := files.how.downloadErr; err != nil {
+		outcome = notCounted(manifest.Unrendered, "cannot be built with its downloads: "+brief(err))
+	}
+	files.made.gaps = append(files.made.gaps, gap{name: withoutUser(url), outcome: outcome})
+	files.isIncomplete = true
+	return false
 }
 
 // supplySecrets makes up the missing files of Secrets, which do not belong in Git. They look encrypted, so that values and variables
@@ -78,21 +88,6 @@ func (g *rendering) supplySecrets(k *types.Kustomization, files *buildFiles, dir
 			}
 		}
 	}
-}
-
-// builtInConfigs returns the objects that an entry of generators or transformers stands for, and whether all are built into
-// kustomize. A directory counts as a plugin, because its kustomization could make any object.
-func (g *rendering) builtInConfigs(dir, entry string) (configs []map[string]any, isBuiltIn bool) {
-	documents := manifest.Documents([]byte(entry))
-	if len(documents) == 0 && !remotePath.MatchString(entry) {
-		documents = g.documents(filepath.Join(dir, entry))
-	}
-	isBuiltIn = len(documents) > 0
-	for _, u := range documents {
-		configs = append(configs, u.Object)
-		isBuiltIn = isBuiltIn && u.GetAPIVersion() == "builtin" && u.GetKind() != "HelmChartInflationGenerator"
-	}
-	return configs, isBuiltIn
 }
 
 // loadedBy returns the values of the fields that name files.
@@ -159,8 +154,10 @@ func (g *rendering) inflate(ctx context.Context, at site, files *buildFiles, k *
 		chart := g.template(ctx, at, rel)
 		files.made.used = append(files.made.used, chart.used...)
 		files.made.gaps = append(files.made.gaps, chart.gaps...)
+		files.isIncomplete = files.isIncomplete || len(chart.gaps) > 0
 		if chart.failure != nil {
 			files.made.gaps = append(files.made.gaps, gap{name: "Chart/" + c.Name, outcome: *chart.failure})
+			files.isIncomplete = true
 			continue
 		}
 		name := fmt.Sprintf("chart-%d.rendered.yaml", i)

@@ -11,36 +11,60 @@ import (
 	"sigs.k8s.io/kustomize/kyaml/filesys"
 	"sigs.k8s.io/yaml"
 
-	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/plugin/internal/manifest"
 )
 
 // build builds the kustomization in a directory. Flux and Argo CD write their settings into that file, and edited is the result,
 // or nil. If the directory has no kustomization, edited is built as if it were in generatedFolder.
 func (g *rendering) build(ctx context.Context, at site, dir string, edited []byte) *product {
-	return g.cached("kustomize "+dir+"\n"+string(edited), func() *product {
+	if g.detail == outline {
+		return g.outlineOf([]string{dir})
+	}
+	return g.cached(at.name, "kustomize "+dir+"\n"+string(edited), func() *product {
 		if g.Disk == nil {
 			return &product{failure: new(notCounted(manifest.Unrendered, "cannot be built here"))}
 		}
-		files := &buildFiles{FileSystem: g.Disk, virtual: map[string][]byte{}, made: &product{}}
-		files.load = func(path string) ([]byte, error) { return g.loadForBuild(ctx, at, files, path) }
-		made, own := files.made, g.kustomizationIn(dir)
-		start := cmp.Or(own, filepath.Join(generatedFolder(dir), "kustomization.yaml"))
-		if edited != nil {
-			files.virtual[start] = edited
-			made.used = append(made.used, start)
+		try := func(how attempt) (*buildFiles, error) { return g.tryToBuild(ctx, at, dir, edited, how) }
+		how := attempt{downloads: g.fetch}
+		files, err := try(how)
+		if err != nil && files.hasDownloaded { // the local objects still count
+			how = attempt{downloadErr: err}
+			files, err = try(how)
 		}
-		var err error
-		if made.text, err = runKustomize(files, filepath.Dir(start)); err == nil {
+		if err != nil && files.isIncomplete {
+			how.tolerant = true
+			files, err = try(how)
+		}
+		made := files.made
+		if err == nil {
 			return made
 		}
 		failed := g.unbuilt(dir, err)
 		failed.used = append(failed.used, made.used...)
 		if i := slices.IndexFunc(made.gaps, func(missing gap) bool { return missing.outcome.Command != "" }); i >= 0 {
-			failed.failure = &made.gaps[i].outcome // a patch of what is missing has no target
+			failed.failure = &made.gaps[i].outcome // the likely cause
 		}
 		return failed
 	})
+}
+
+// attempt says how a kustomization is built.
+type attempt struct {
+	downloads   bool
+	downloadErr error // of an earlier attempt with downloads, or nil
+	tolerant    bool  // see tolerateMissingObjects
+}
+
+func (g *rendering) tryToBuild(ctx context.Context, at site, dir string, edited []byte, how attempt) (files *buildFiles, err error) {
+	files = &buildFiles{FileSystem: g.Disk, virtual: map[string][]byte{}, made: &product{}, how: how}
+	files.load = func(path string) ([]byte, error) { return g.loadForBuild(ctx, at, files, path) }
+	start := cmp.Or(g.kustomizationIn(dir), filepath.Join(generatedFolder(dir), "kustomization.yaml"))
+	if edited != nil {
+		files.virtual[start] = edited
+		files.made.used = append(files.made.used, start)
+	}
+	files.made.text, err = runKustomize(files, filepath.Dir(start))
+	return files, err
 }
 
 // generatedFolder returns where the kustomization is for a directory that has none. It exists only for kustomize.
@@ -58,7 +82,7 @@ func relativeTo(dir string, paths []string) (entries []string) {
 // componentsIn returns the paths of the components that a deployer adds to a directory.
 func (r *repository) componentsIn(dir string, components []string, ignoreMissing bool) (paths []string) {
 	for _, component := range components {
-		if path := filepath.Join(dir, component); !ignoreMissing || r.exists(path) || remotePath.MatchString(component) {
+		if path := filepath.Join(dir, component); !ignoreMissing || r.exists(path) || hasPlaceholder(component) || remotePath.MatchString(component) {
 			paths = append(paths, path)
 		}
 	}
@@ -96,18 +120,16 @@ func (g *rendering) loadForBuild(ctx context.Context, at site, files *buildFiles
 	return yaml.Marshal(k)
 }
 
-// withPlugins is the outcome of a part of a kustomization that only the user may run.
-func (g *rendering) withPlugins(dir string) manifest.Outcome {
-	build := shell.Command("kustomize build --enable-alpha-plugins --enable-exec --enable-helm %s", g.show(dir))
-	return notCounted(manifest.Unrendered, "is a plugin of kustomize, which Pace does not run. If you trust it, pipe this into -f -: "+build)
-}
-
 // buildFiles is the disk with generated files. The file system is embedded because kustomize also removes its clones through it.
 type buildFiles struct {
 	filesys.FileSystem
 	virtual map[string][]byte
 	load    func(path string) ([]byte, error)
 	made    *product
+	how     attempt
+
+	hasDownloaded bool // a kustomization has named a URL, and kustomize was allowed to follow it
+	isIncomplete  bool // objects were taken out of a kustomization
 }
 
 func (f *buildFiles) isVirtualDir(path string) bool {

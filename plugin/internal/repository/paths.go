@@ -2,6 +2,7 @@ package repository
 
 import (
 	"bytes"
+	"cmp"
 	"io/fs"
 	"maps"
 	"path/filepath"
@@ -103,6 +104,11 @@ func (r *repository) show(path string) string {
 		return path
 	}
 	return filepath.Join(nearest.folder, inside)
+}
+
+// withinRepository returns the part of a path that the files of a source have named, without the directories above them.
+func (r *repository) withinRepository(s *source, path string) string {
+	return strings.TrimPrefix(path, cmp.Or(s.top, s.dir))
 }
 
 func (r *repository) isDir(path string) bool {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"io/fs"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -33,6 +34,35 @@ func standsIn(text []byte) string {
 		return "is encrypted"
 	}
 	return ""
+}
+
+// ansibleVariables matches the paths at which Ansible has variables.
+var ansibleVariables = regexp.MustCompile(`/((group|host)_vars|roles/[^/]+/(vars|defaults))/`)
+
+func isAnsibleVariables(path string, text []byte) bool {
+	return bytes.HasPrefix(text, []byte("$ANSIBLE_VAULT")) && ansibleVariables.MatchString(filepath.ToSlash(path))
+}
+
+// isEmptyManifest reports whether a YAML file is empty, and lies among manifests. `helm template > agents.yaml` leaves such a file if
+// it fails.
+func (r *repository) isEmptyManifest(path string) bool {
+	dir := filepath.Dir(path)
+	if !manifest.IsManifest(path) || manifest.IsValuesFile(path) || manifest.IsToolFile(path) || r.scanned[path] == nil || r.has(dir, chartFile) {
+		return false
+	}
+	if text, err := r.read(path); err != nil || !isEmpty(text) {
+		return false
+	}
+	entries, _ := r.list(dir)
+	return r.kustomizationIn(dir) != "" || slices.ContainsFunc(entries, func(e fs.DirEntry) bool {
+		return e.Type().IsRegular() && manifest.IsManifest(e.Name()) && isManifestText(r.smallText(filepath.Join(dir, e.Name())))
+	})
+}
+
+func isEmpty(text []byte) bool { return len(bytes.TrimSpace(text)) == 0 }
+
+func emptyFile() manifest.Outcome {
+	return notCounted(manifest.EmptyInput, "is empty, as after a command that failed")
 }
 
 // absentSubmodules returns the submodules that are not checked out, in the directories that are read or deployed.

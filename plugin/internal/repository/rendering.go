@@ -26,7 +26,8 @@ type object = unstructured.Unstructured
 // rendering is all that some roots deploy together.
 type rendering struct {
 	*repository
-	fetch bool
+	detail detail
+	fetch  bool
 
 	outputs    []*output
 	gaps       []gap
@@ -75,6 +76,7 @@ type output struct {
 // product is what kustomize or Helm has made.
 type product struct {
 	text    []byte
+	objects []*object // of an outline, which has no text
 	used    []string
 	gaps    []gap
 	failure *manifest.Outcome // there is no text
@@ -107,9 +109,9 @@ func is(u *object, group, kind string) bool {
 }
 
 // render renders roots, and all that their objects deploy.
-func (r *repository) render(ctx context.Context, roots []*root, fetch bool) *rendering {
+func (r *repository) render(ctx context.Context, roots []*root, level detail) *rendering {
 	g := &rendering{
-		repository: r, fetch: fetch, used: map[string]string{}, redeployed: map[string]bool{}, deployed: objectIndex{},
+		repository: r, detail: level, fetch: level == exact && r.Fetch, used: map[string]string{}, redeployed: map[string]bool{}, deployed: objectIndex{},
 		marks: map[manifest.Release][]string{}, seen: map[string]*deployer{}, valuesOf: map[*object]string{},
 		volumes: map[string]*manifest.Volume{}, agenda: agenda{waiting: map[reference][]*deployer{}},
 	}
@@ -198,6 +200,10 @@ func (g *rendering) addFile(at site, path, namespace string) {
 		g.gaps = append(g.gaps, gap{source: g.show(path), outcome: notCounted(manifest.Unread, unread), cluster: at.cluster})
 		return
 	}
+	if g.isEmptyManifest(path) {
+		g.gaps = append(g.gaps, gap{source: g.show(path), outcome: emptyFile(), cluster: at.cluster})
+		return
+	}
 	f := cmp.Or(g.scanned[path], &file{})
 	origin := manifest.Origin{Name: g.show(path), Found: !f.isValues || len(g.documents(path)) == 0, Namespace: namespace}
 	// A mistake in the very directory that the user has named is the user's to correct.
@@ -226,7 +232,7 @@ func (g *rendering) addProduct(at site, made *product, origin manifest.Origin, f
 	origin.Name = at.name
 	origin.Lenient = true
 	origin.Rendered = true
-	g.add(&output{origin: origin, text: made.text, objects: g.documentsOf(made.text), at: at, file: file})
+	g.add(&output{origin: origin, text: made.text, objects: slices.Concat(made.objects, g.documentsOf(made.text)), at: at, file: file})
 	return nil
 }
 
@@ -338,12 +344,13 @@ func (g *rendering) renderedBy(tool, name string, outcome manifest.Outcome) mani
 	return outcome
 }
 
-// cached returns the product with a key, and makes it if it is new. A product that lacks a download is made again for the
+// cached returns the product with a key, and makes it if it is new. name is for the user. A product that lacks a download is made again for the
 // rendering that may fetch.
-func (g *rendering) cached(key string, create func() *product) *product {
+func (g *rendering) cached(name, key string, create func() *product) *product {
 	isRemote := func(missing gap) bool { return missing.outcome.Cause == manifest.Remote }
 	made := g.products[key]
 	if made == nil || g.fetch && (slices.ContainsFunc(made.gaps, isRemote) || made.failure != nil && made.failure.Cause == manifest.Remote) {
+		g.Progress(name)
 		made = create()
 		g.products[key] = made
 	}

@@ -17,7 +17,11 @@ func (r *repository) report(g *rendering, c *choice) {
 			r.reader.Enter(d.at.name, d.cluster, outcome)
 		}
 	}
+	podless := c.podlessFiles()
 	for _, out := range g.outputs {
+		if out.at.depth == 0 && podless[out.file] && !slices.ContainsFunc(out.objects, manifest.IsHelmfile) {
+			out.origin.Unreached = c.whyUnreached(r, out.file)
+		}
 		outcome, isOut := c.clusters[out.at.cluster]
 		switch {
 		case out.at.depth == 0 && g.redeployed[out.file]: // such as an Application that manages its own directory
@@ -36,7 +40,11 @@ func (r *repository) report(g *rendering, c *choice) {
 		}
 	}
 	for _, path := range g.absentSubmodules() {
-		r.reader.Enter(r.show(path), "", notCounted(manifest.Unread, "is a submodule that is not checked out"))
+		outcome := notCounted(manifest.Unread, "is a submodule that is not checked out")
+		if !slices.ContainsFunc(g.folders, func(folder string) bool { return within(path, folder) }) {
+			outcome.Unreached = c.whyUnreached(r, path)
+		}
+		r.reader.Enter(r.show(path), "", outcome)
 	}
 	for _, remark := range g.remarks {
 		r.reader.Remark(remark.Cause, remark.Subject)
@@ -47,6 +55,18 @@ func (r *repository) report(g *rendering, c *choice) {
 	for _, s := range r.sources {
 		r.reportSource(s, g, c, handed)
 	}
+}
+
+// podlessFiles returns the files of the selected roots that have no pods, and that the user has neither named nor chosen. They are
+// read even if nothing deploys them, because they may have a PullBudget or the labels of a namespace.
+func (c *choice) podlessFiles() map[string]bool {
+	files := map[string]bool{}
+	for _, x := range c.selected {
+		for _, path := range x.files {
+			files[path] = !x.named && !slices.Contains(c.picked, x) && !x.contents.matters
+		}
+	}
+	return files
 }
 
 func (r *repository) hand(out *output) {
@@ -96,12 +116,20 @@ func (r *repository) outcomeOf(f *file, g *rendering, c *choice) (name string, o
 		case f.readable && !r.mayHavePods(f.path):
 			return "", noPull("is among examples or tests, and has no pods")
 		}
-		return r.show(f.around.example), notCounted(manifest.Example, "is in a directory for examples or tests")
+		return r.show(f.around.example), unreached("is in a directory for examples or tests")
 	}
+	outcome = f.outcome
 	if f.readable {
-		return "", notCounted(manifest.Unread, "was not rendered")
+		outcome = notCounted(manifest.Unread, "was not rendered")
 	}
-	return "", f.outcome
+	switch {
+	case outcome.List != manifest.NotCounted || outcome.Unreached != "":
+	case f.installs: // it needs no entry point
+		outcome.Unreached = c.whyRejected(r, f.path)
+	default:
+		outcome.Unreached = c.whyUnreached(r, f.path)
+	}
+	return "", outcome
 }
 
 // mayHavePods reports whether a file is anything but valid objects that Kubernetes itself knows to have no pods.

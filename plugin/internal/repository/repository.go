@@ -33,6 +33,8 @@ type Options struct {
 	Checkouts map[string]string
 	// Fetch allows downloads of charts and of the bases of kustomizations.
 	Fetch bool
+	// Progress is told the name of each kustomization and chart before it is rendered.
+	Progress func(name string)
 }
 
 // Built is the output of a kustomization that the caller has built.
@@ -54,6 +56,13 @@ type Machine struct {
 type Alternative struct {
 	// Choose has the values for Options.Choose that select it.
 	Choose []string
+}
+
+// Choices are what the user has yet to choose.
+type Choices struct {
+	Alternatives []Alternative
+	// Main is the root that includes most files, if nothing is chosen. Choosing it leaves out what nothing seems to deploy.
+	Main string
 }
 
 // UsageError is an option that does not fit the input.
@@ -80,52 +89,64 @@ type repository struct {
 	volume    manifest.Volume // of texts
 	refusal   error           // set once a limit is exceeded
 
+	chosenPaths     []string        // of Options.Choose
+	deployingCharts map[string]bool // see chartMayDeploy
+	configuring     map[string]bool // the directories of generators and transformers that are being built
+
 	products map[string]*product
 	pulled   map[remoteChart]pulledChart
 	scratch  string // a temporary directory, once one is needed
 	staged   int    // directories in it
 }
 
-// Read gives a Reader all that the options name. It returns the alternatives among which the user has yet to choose.
-func Read(ctx context.Context, reader *manifest.Reader, options Options) ([]Alternative, error) {
+// Read gives a Reader all that the options name.
+func Read(ctx context.Context, reader *manifest.Reader, options Options) (Choices, error) {
 	r := &repository{
 		Options: options, reader: reader, checkouts: map[string]*source{}, scanned: map[string]*file{}, assumed: map[string]string{},
 		texts: map[string][]byte{}, listings: map[string]listing{}, ignored: map[string]bool{},
 		parsed: map[string][]*unstructured.Unstructured{}, written: objectIndex{}, products: map[string]*product{}, pulled: map[remoteChart]pulledChart{},
+		deployingCharts: map[string]bool{}, configuring: map[string]bool{},
 	}
 	defer r.removeScratch()
 	if err := r.readOptions(); err != nil {
-		return nil, err
+		return Choices{}, err
 	}
 	roots := r.namedRoots()
 	if len(r.Choose)+len(r.Values) == 0 && !slices.ContainsFunc(r.sources, (*source).isScanned) && !slices.ContainsFunc(roots, (*root).mayDeploy) {
 		for _, plain := range roots { // large files are parsed only once
 			r.hand(plain.asWritten())
 		}
-		return nil, nil
+		return Choices{}, nil
 	}
 	roots = r.findRoots(ctx, roots)
 	if r.refusal != nil {
-		return nil, r.refusal
+		return Choices{}, r.refusal
 	}
 	if len(r.Values) > 0 && !slices.ContainsFunc(roots, func(x *root) bool { return x.form == chartForm }) {
-		return nil, UsageError("--values is for a chart that nothing else deploys, and the input has none")
+		return Choices{}, UsageError("--values is for a chart that nothing else deploys, and the input has none")
 	}
 	choice := r.choose(roots)
-	all := r.render(ctx, choice.selected, r.Fetch)
+	all := r.render(ctx, choice.selected, exact)
 	choice.chooseCluster(r, all)
 	if err := cmp.Or(ctx.Err(), r.refusal); err != nil {
-		return nil, err
+		return Choices{}, err
 	}
 	if unknown := slices.IndexFunc(r.Choose, func(name string) bool { return !choice.known[name] }); unknown >= 0 {
-		return nil, UsageError(fmt.Sprintf("--choose %s names nothing that the input deploys; run the command without it to list the alternatives", r.Choose[unknown]))
+		return Choices{}, UsageError(fmt.Sprintf("--choose %s names nothing that the input deploys; run the command without it to list the alternatives", r.Choose[unknown]))
 	}
 	r.report(all, choice)
-	return choice.alternatives, nil
+	if len(r.Choose) > 0 {
+		reader.LeaveOutUnreached()
+		return Choices{Alternatives: choice.alternatives}, nil
+	}
+	return Choices{Alternatives: choice.alternatives, Main: r.mainRoot(choice.selected)}, nil
 }
 
 // readOptions reads the files and directories that options other than Paths name.
 func (r *repository) readOptions() error {
+	for _, name := range r.Choose {
+		r.chosenPaths = append(r.chosenPaths, r.real(name))
+	}
 	for url, folder := range r.Checkouts {
 		if !r.isDir(folder) {
 			return UsageError(fmt.Sprintf("--checkout: %s is not a directory", folder))

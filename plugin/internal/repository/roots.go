@@ -118,8 +118,9 @@ func (r *repository) findRoots(ctx context.Context, named []*root) []*root {
 		r.written.add(r.documents(x.files[0]))
 	}
 	r.findValues()
-	roots := r.uncovered(ctx, slices.Concat(named, r.candidates()))
-	roots = r.withVariants(ctx, roots)
+	candidates := slices.Concat(named, r.candidates())
+	chosen := r.surveyChosen(ctx, candidates)
+	roots := r.withVariants(ctx, r.uncovered(ctx, candidates, chosen), chosen)
 	roots = slices.DeleteFunc(roots, func(x *root) bool { return r.passOverValues(x) || r.passOverIgnored(x) || r.passOverStray(x) })
 	// As with kubectl, the last definition of a workload counts.
 	position := map[*source]int{}
@@ -200,9 +201,27 @@ func startsPods(u *unstructured.Unstructured) bool {
 	return hasPods || isDeployer(u)
 }
 
-// uncovered renders each candidate alone, without any download, and returns those that no other includes. Of candidates that
-// include each other, the first stays.
-func (r *repository) uncovered(ctx context.Context, candidates []*root) (roots []*root) {
+// surveyChosen returns what the user has chosen, which spares the rendering of what it rules out.
+func (r *repository) surveyChosen(ctx context.Context, candidates []*root) []*root {
+	chosen := r.uncovered(ctx, slices.DeleteFunc(slices.Clone(candidates), func(x *root) bool { return !r.isAtChoice(x) }), nil)
+	// A choice of clusters/prod also chooses the chart around clusters/prod/values.yaml.
+	for i, x := range chosen {
+		if chart := r.chartFor(x, candidates); chart != nil && len(r.Values) == 0 {
+			chosen[i] = variantOf(chart, x)
+			chosen[i].contents = r.look(ctx, chosen[i], survey)
+		}
+	}
+	// A directory may have roots below the one that it names.
+	var named []*root
+	for _, name := range r.Choose {
+		named = append(named, r.rootsAt(name, chosen)...)
+	}
+	return named
+}
+
+// uncovered looks at each candidate alone, and returns those that no other includes. Of candidates that include each other, the
+// first stays.
+func (r *repository) uncovered(ctx context.Context, candidates, chosen []*root) (roots []*root) {
 	// Whatever is known to be included need not be rendered, so those that include much come first.
 	rank := func(x *root) int {
 		switch {
@@ -223,7 +242,7 @@ func (r *repository) uncovered(ctx context.Context, candidates []*root) (roots [
 		if includedBy[x.files[0]] != nil || ctx.Err() != nil || r.refusal != nil {
 			continue
 		}
-		x.contents = r.survey(ctx, x)
+		x.contents = r.contentsOf(ctx, x, chosen)
 		for path := range x.contents.files {
 			includedBy[path] = x
 		}
@@ -249,7 +268,7 @@ func (r *repository) passOverStray(x *root) bool {
 	if around == "" || isChosen || len(x.contents.files) > 1 { // one that deploys other files may deploy that very directory
 		return false
 	}
-	f.passOver(notCounted(manifest.Example, "is not included by the kustomization or chart in "+r.show(around)))
+	f.passOver(unreached("is not included by the kustomization or chart in " + r.show(around)))
 	return true
 }
 

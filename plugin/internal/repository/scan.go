@@ -22,8 +22,10 @@ type file struct {
 	readable bool
 	outcome  manifest.Outcome
 	target   string // of a link to another part of the input
-	isYAML   bool
-	isValues bool // it seems to have values for a chart
+	installs bool   // it has a tool other than Flux and Argo CD install workloads
+
+	mayBeValues bool // by its format and its place
+	isValues    bool // it seems to have values for a chart
 }
 
 // surroundings is what the directories above a file say about it.
@@ -43,9 +45,11 @@ var (
 	exampleFolder = regexp.MustCompile(`(?i)^(\..+|_?(examples?|samples?|tests?|testdata|testing|fixtures?|e2e|hack|docs?|ci|contrib|vendor|third_party|archived?))$`)
 	// otherText matches the names of further files that may have manifests, and describesObjects the text of those that do.
 	otherText        = regexp.MustCompile(`(?i)^[^.]+$|\.(txt|tpl|tmpl|gotmpl|template|j2|jinja2?|erb|in|envsubst|tf|k|nix|ytt|star)$`)
-	describesObjects = regexp.MustCompile(`(?m)^\s*(containers:|kind: *(Deployment|DaemonSet|StatefulSet|HelmRelease|Application))|^resource "(helm_release|kubectl_manifest|kubernetes_(manifest|deployment|daemon|stateful|job|cron_job|pod))`)
+	describesObjects = regexp.MustCompile(`(?m)^\s*(containers:|kind: *(Deployment|DaemonSet|StatefulSet|HelmRelease|Application))`)
 	// topVersion matches the apiVersion of an object, but not that of one which a script has inline.
-	topVersion  = regexp.MustCompile(`(?m)^\{?apiVersion:|"apiVersion":`)
+	topVersion = regexp.MustCompile(`(?m)^\{?apiVersion:|"apiVersion":`)
+	// spareCopy matches names such as values.yaml.example.
+	spareCopy   = regexp.MustCompile(`(?i)[._-](example|sample|dist|bak|backup|old|orig|disabled|off)$|~$`)
 	packedChart = regexp.MustCompile(`-v?\d+\.\d+.*\.tgz$`)
 )
 
@@ -140,7 +144,12 @@ func (r *repository) classify(f *file) {
 		text, err := r.ReadText(f.path, manifest.MaxSize)
 		reason := ""
 		switch {
+		case err == nil && isAnsibleVariables(f.path, text):
+			reason = "has encrypted variables of Ansible"
 		case err != nil, name == chartFile, manifest.IsKustomization(name), standsIn(text) != "":
+		case r.passOverInstaller(f, text):
+			return
+		case !f.around.ofTool && isEmpty(text) && r.isEmptyManifest(f.path):
 		case f.around.ofTool && !isManifestText(text):
 			reason = "belongs to another tool"
 		default:
@@ -149,11 +158,17 @@ func (r *repository) classify(f *file) {
 		if err == nil && reason == "" && f.around.example == "" {
 			r.keep(f.path, text)
 		}
-		f.isYAML = filepath.Ext(name) != ".json" && (!f.around.ofTool || f.around.chart != "")
+		f.mayBeValues = f.around.chart != "" || !f.around.ofTool && filepath.Ext(name) != ".json"
 		f.readable = reason == ""
 		f.outcome = noPull(reason)
+	case scriptFile.MatchString(name) && r.passOverInstaller(f, r.smallText(f.path)):
+	case manifest.IsTemplate(name) && manifest.IsUnrelatedTemplate(f.path, r.smallText(f.path)):
+		f.outcome = noPull("is a template that describes no pods")
 	case manifest.IsTemplate(name) && (!f.around.ofTool || r.describesObjects(f.path)):
 		f.outcome = notCounted(manifest.Unread, "may be a template, which Pace does not render")
+		if spareCopy.MatchString(name) {
+			f.outcome.Unreached = "is named as an example or an old copy"
+		}
 	case packedChart.MatchString(name):
 		f.outcome = notCounted(manifest.Unread, "may be a packed chart")
 	case otherText.MatchString(name) && r.describesObjects(f.path):
@@ -164,9 +179,14 @@ func (r *repository) classify(f *file) {
 }
 
 func (r *repository) describesObjects(path string) bool {
-	const mostBytes = 1 << 20 // larger files without a telling name are programs and data
-	text, err := r.ReadText(path, mostBytes)
-	return err == nil && !strings.HasSuffix(path, "Makefile") && describesObjects.Match(text)
+	return !strings.HasSuffix(path, "Makefile") && describesObjects.Match(r.smallText(path))
+}
+
+// smallText returns the text of a file without a telling name. It is empty for a large one, which is a program or data.
+func (r *repository) smallText(path string) []byte {
+	const mostBytes = 1 << 20
+	text, _ := r.ReadText(path, mostBytes)
+	return text
 }
 
 func isManifestText(text []byte) bool {

@@ -28,7 +28,7 @@ func harmlessFields(kind string) []string {
 	switch kind {
 	case "Kustomization": // what it would decrypt is reported where it is used
 		return strings.Fields(ofDeployers + `retryInterval prune force wait healthChecks deletionPolicy decryption validation buildMetadata
-			ignore sourceRef.apiVersion postBuild.substituteStrategy`)
+			ignore sourceRef.apiVersion`)
 	case "HelmRelease":
 		own := strings.Fields(ofDeployers + `maxHistory persistentClient storageNamespace driftDetection waitStrategy rollback uninstall
 			chart.metadata chartRef.apiVersion test.timeout test.ignoreFailures`)
@@ -41,7 +41,7 @@ func harmlessFields(kind string) []string {
 	case "ArtifactGenerator":
 		return below("artifacts", "revision originRevision")
 	case "Application":
-		own := strings.Fields(`project info ignoreDifferences revisionHistoryLimit syncPolicy.automated syncPolicy.syncOptions syncPolicy.retry
+		own := strings.Fields(`info ignoreDifferences revisionHistoryLimit syncPolicy.automated syncPolicy.syncOptions syncPolicy.retry
 			sourceHydrator.syncSource sourceHydrator.hydrateTo`)
 		return slices.Concat(own, below("source", ofArgoSources), below("sources", ofArgoSources), below("sourceHydrator.drySource", ofArgoSources))
 	case "ApplicationSet":

@@ -107,7 +107,7 @@ func (g *rendering) mergeLayers(at site, rel release, dir string, made *product)
 		if l.in != nil {
 			in = l.in
 		}
-		if l.optional && !g.exists(path) {
+		if l.optional && !g.exists(path) && !hasPlaceholder(g.withinRepository(in, path)) {
 			continue
 		}
 		more, err := g.valuesIn(in, path)
@@ -141,11 +141,18 @@ const encryptedMark = "ENC["
 var (
 	// decidesPulls matches the names of a chart's values that are likely to change its pods or their images.
 	decidesPulls = regexp.MustCompile(`(?i)replica|count|enabled?$|image|repository|registry|^(kind|type|mode|instances)$`)
+	// switchesPods matches those of them that change which pods run, or how many.
+	switchesPods = regexp.MustCompile(`(?i)replica|count|enabled?$|^(kind|mode|instances)$`)
 	// onlyConfigures matches the names of credentials, addresses, annotations, arguments and environment variables.
 	onlyConfigures = regexp.MustCompile(`(?i:pass|secret|token|key|cert|user|mail|host|domain|ur[il]|addr|cidr|endpoint|timezone|datasource|args|command|(id|ips?|name|server|value)$)|[./]|^[A-Z\d_]+$`)
 	// standIn matches what another tool replaces: a value of SOPS, a variable, or a reference of argocd-vault-plugin or vals.
-	standIn = regexp.MustCompile(`^(ENC\[.*\]|\$\{[A-Za-z_]\w*\}|\$ARGOCD_ENV_\w+|<path:.*>|ref\+\w+://.*)$`)
+	standIn = regexp.MustCompile(`^(ENC\[.*\]|\$\{[A-Za-z_]\w*\}|\$(ARGOCD|KUBE)_\w+|<path:.*>|ref\+\w+://.*)$`)
 )
+
+// hasPlaceholder reports whether a name has a variable that is not filled in. What it names may exist, although the files lack it.
+func hasPlaceholder(name string) bool {
+	return strings.Contains(name, "$") || strings.Contains(name, "{{")
+}
 
 func mayChangePods(name string) bool {
 	return decidesPulls.MatchString(name) || !onlyConfigures.MatchString(name)

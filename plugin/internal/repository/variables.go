@@ -13,6 +13,7 @@ import (
 type postBuild struct {
 	Substitute     map[string]string `json:"substitute"`
 	SubstituteFrom []dataReference   `json:"substituteFrom"`
+	Strategy       string            `json:"substituteStrategy"`
 }
 
 // dataReference names a ConfigMap or a Secret with variables or values.
@@ -50,6 +51,11 @@ func (g *rendering) variablesOf(d *deployer, p postBuild) variables {
 
 // optsOut matches the label or annotation of an object in which nothing is substituted.
 var optsOut = regexp.MustCompile(`kustomize\.toolkit\.fluxcd\.io/substitute: "?disabled`)
+
+// applies reports whether Flux substitutes at all. Without a variable, it leaves even those with a default as they are written.
+func (v variables) applies(p postBuild) bool {
+	return len(v.values) > 0 || v.incomplete || p.Strategy == "Always"
+}
 
 // substitute fills in the variables in the output of kustomize. An unknown variable stays, so that an image or a number with it is
 // reported.
