@@ -40,8 +40,8 @@ func newPlan(s *cli.Session) *cobra.Command {
 			"command reads the cluster, and changes nothing. It pulls no image.\n\n" +
 			"In a directory, it builds the kustomizations, renders the charts with your helm, and follows the\n" +
 			"objects of Flux and Argo CD. It runs no plugin or script, and downloads nothing without --fetch.\n" +
-			"The pulls hold only if all input is counted, known to cause no pull, or named with --accept.\n" +
-			"-o wide lists it.\n\n" +
+			"The pulls hold only if all input is counted, known to cause no pull, left out by --choose, or\n" +
+			"named with --accept. -o wide lists it.\n\n" +
 			"--grow-to, --grow-by, --replace-nodes, --roll-out and --outage say what happens, and can be\n" +
 			"combined. --login and --mirror say what you already have. If no flag starts any pods, the\n" +
 			"cluster doubles.\n\n" +
@@ -169,6 +169,9 @@ func (o *planOptions) simulate(ctx context.Context, source *importer.Source, sc 
 	progress.SearchesMargin(result)
 	verdict := *result.Verdict // the progress lines still read the original
 	result.Verdict = &verdict
+	if verdict.Result == report.CannotTell {
+		return result, margin.AddMarginInDaemonSets(ctx, result.Verdict, source, o.Plan)
+	}
 	return result, margin.NewSearch(source, o.Plan, sc).AddMarginInNodes(ctx, result.Verdict, sc)
 }
 

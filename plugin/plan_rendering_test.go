@@ -17,6 +17,7 @@ import (
 	"github.com/rogpeppe/go-internal/txtar"
 
 	"github.com/pullpace/pace/plugin"
+	"github.com/pullpace/pace/simulate/report"
 )
 
 // archived returns the files of one directory in an archive.
@@ -68,12 +69,22 @@ func (p *planner) runPrinted(a answer) {
 		if i < 0 {
 			continue
 		}
+		if strings.Contains(text, "--fetch") && downloadsWithKustomize(a) {
+			continue // kustomize cannot be kept from the network
+		}
 		got := offline.ask(text[i:])
-		isChoice := len(a.Alternatives) > 0 && !strings.Contains(text, "--accept")
+		isChoice := strings.Contains(text, "--choose") && !strings.Contains(text, "--accept")
+		if len(a.Alternatives) == 0 && got.code == plugin.ExitOK && !strings.Contains(got.Summary, "that nothing in the input deploys") {
+			p.t.Errorf("%s does not say what it leaves out: %s", text, got.Summary)
+		}
 		if got.Verdict.Pulls < a.Verdict.Pulls || got.code == plugin.ExitOK && !isChoice {
 			p.t.Errorf("%s exits with code %d, and counts %d of %d pulls", text, got.code, got.Verdict.Pulls, a.Verdict.Pulls)
 		}
 	}
+}
+
+func downloadsWithKustomize(a answer) bool {
+	return slices.ContainsFunc(a.Input.NotCounted, func(e report.InputEntry) bool { return e.Reason == "needs a download" })
 }
 
 // In the rollout, each pod pulls once, and a DaemonSet has 150. In the scale-up, a DaemonSet gets 160 new pods, and a Deployment four
@@ -101,6 +112,15 @@ func TestRepositoriesThatOnceGotAWrongAnswer(t *testing.T) {
 		{name: "rollout/advice", code: short, pulls: 150, codes: "InvalidManifests"},
 		{name: "rollout/ignore-file", code: ok, pulls: 2, says: "is ignored by Flux"},
 		{name: "rollout/ordinary-refused", code: ok, pulls: 4},
+		{name: "rollout/password-in-error", code: unknown, pulls: 2, codes: "InvalidManifests", says: "api.yaml: line 17: is not valid YAML"},
+		{name: "rollout/values-overlooked", code: unknown, codes: "Alternatives"},
+		{name: "rollout/values-overlooked", flags: "-f DIR --choose DIR/chart/prod.yaml", code: short, pulls: 152},
+		{name: "rollout/argo-variable", code: short, pulls: 132},
+		{name: "rollout/failed-output", code: unknown, pulls: 2, codes: "FailedCommands", says: "line 1 of .*agents.yaml"},
+		{name: "rollout/other-installer", code: unknown, pulls: 2, codes: "UnreadFiles", says: "install.sh: installs workloads"},
+		{name: "rollout/built-in-refused", code: ok, pulls: 2},
+		{name: "rollout/address-as-image", code: ok, pulls: 2},
+		{name: "rollout/command-fails", code: unknown, pulls: 4, codes: "MisnamedKustomizations", says: "Rename the file to kustomization.yaml"},
 
 		{name: "scale-up/accept-everything", code: unknown, pulls: 8, codes: "RemoteSources"},
 		{name: "scale-up/accept-everything", flags: "-f DIR --accept HelmRelease/node-agent", code: ok, pulls: 8},
@@ -119,6 +139,18 @@ func TestRepositoriesThatOnceGotAWrongAnswer(t *testing.T) {
 		{name: "scale-up/failing-command", code: unknown, pulls: 8, codes: "InvalidManifests"},
 		{name: "scale-up/missing-secret-file", code: short, pulls: 160},
 		{name: "scale-up/false-alarm", code: ok, pulls: 8},
+		{name: "scale-up/helper-image", code: ok, pulls: 8 + 4 + 1, says: "(?s)uses 8 of 100 pulls.*HelperPods.*cert-manager-acmesolver: 1 pod"},
+		{name: "scale-up/unused-base", code: unknown, pulls: 8, codes: "PossibleExamples", says: "base/retired"},
+		{name: "scale-up/unused-base", flags: "-f DIR --choose DIR/overlays/prod", code: ok, pulls: 8},
+		{name: "scale-up/patched-remote", code: short, pulls: 160, codes: "RemoteSources"},
+		{name: "scale-up/other-cluster", flags: "-f DIR --choose DIR/clusters/prod", code: ok, pulls: 8},
+		{name: "scale-up/no-daemonset", code: unknown, codes: "Alternatives", says: "OtherDaemonSets"},
+		{name: "scale-up/no-daemonset", flags: "-f DIR --choose DIR/overlays/staging", code: short, pulls: 160},
+		{name: "scale-up/secrets", code: ok, pulls: 8},
+		{name: "scale-up/podless-kind", code: ok, pulls: 8},
+		{name: "scale-up/no-image", code: ok, pulls: 8},
+		{name: "scale-up/flux-path", code: short, pulls: 160},
+		{name: "scale-up/warnings", code: ok, pulls: 12},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			t.Parallel()

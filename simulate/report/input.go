@@ -54,6 +54,8 @@ const (
 	AcceptedAssumptions = "AcceptedAssumptions"
 	// ChosenAlternatives has what the user has chosen.
 	ChosenAlternatives = "ChosenAlternatives"
+	// UnreachedFiles has what a choice leaves out because nothing deploys it.
+	UnreachedFiles = "UnreachedFiles"
 )
 
 // WithAccepted returns assumptions in which those that are accepted are LeftOut instead of NotCounted. They must be sorted by
@@ -88,12 +90,15 @@ func (r Result) narrowed(headline string, sentences []string) (string, []string)
 	var first []string
 	for _, a := range r.Assumptions {
 		isAccepted := a.Code == AcceptedOmissions || a.Code == AcceptedAssumptions
-		if isAccepted || a.Code == ChosenAlternatives {
+		if isAccepted || a.Code == ChosenAlternatives || a.Code == UnreachedFiles {
 			first = append(first, a.Sentence(room))
 		}
 		if isAccepted {
 			headline = strings.Replace(headline, "The pulls hold", "The counted pulls hold", 1)
 		}
+	}
+	if r.finds(CannotTell) { // the margin comes first, because there is no verdict to qualify
+		return headline, append(sentences, first...)
 	}
 	return headline, append(first, sentences...)
 }

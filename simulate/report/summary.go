@@ -29,8 +29,8 @@ func (r Result) verdictInWords() (headline string, sentences []string) {
 		headline = "The pulls do not hold: " + v.shortage() + "."
 		sentences = []string{capitalized(wait) + ".", r.reach(), v.otherQuotas()}
 	case CannotTell:
-		headline = "Cannot tell whether the pulls hold, because some workloads or images are not counted."
-		sentences = []string{"The counted part " + v.use() + "."}
+		headline = "Cannot tell whether the pulls hold: " + v.countedPart() + ", but not everything is counted."
+		sentences = []string{v.Margin.roomForDaemonSets()}
 	default:
 		headline = "The pulls hold: the event " + v.use() + v.spare() + "."
 		sentences = []string{r.reach(), v.otherQuotas()}
@@ -129,6 +129,28 @@ func (v *Verdict) use() string {
 		return "needs " + countOf(v.Pulls, "pull") + ", and thanks to the mirror none counts against the rate limit of " + few(v.Mirrored, 2)
 	}
 	return "needs " + countOf(v.Pulls, "pull") + ", for which no rate limit is assumed"
+}
+
+// countedPart says what an incomplete scenario takes of the tightest quota, and what it leaves.
+func (v *Verdict) countedPart() string {
+	text := "the counted part " + v.use()
+	if len(v.Quotas) > 0 && !v.Quotas[0].isExceeded() {
+		text += ", which leaves " + Grouped(v.Quotas[0].Allowed-v.Quotas[0].Needed)
+	}
+	return text
+}
+
+// roomForDaemonSets gives the margin of an incomplete scenario.
+func (m Margin) roomForDaemonSets() string {
+	switch {
+	case m.DaemonSets == nil, m.AtLeast && *m.DaemonSets == 0:
+		return ""
+	case *m.DaemonSets == 0:
+		return "One further DaemonSet from Docker Hub would be too much."
+	case m.AtLeast:
+		return "At least " + countOf(int64(*m.DaemonSets), "further DaemonSet") + " from Docker Hub would fit."
+	}
+	return countOf(int64(*m.DaemonSets), "further DaemonSet") + " from Docker Hub would fit, but no more."
 }
 
 func (v *Verdict) spare() string {

@@ -73,7 +73,10 @@ type Margin struct {
 	Nodes int `json:"nodes,omitempty"`
 	// Flag is the flag of `plan` that was varied to find that size: --grow-to, or --nodes for manifests without a scale-up.
 	Flag string `json:"flag,omitempty"`
-	// AtLeast is true if the search ended at that size, and the pulls may hold with more nodes too.
+	// DaemonSets is the number of further DaemonSets, each with one image from Docker Hub, with which the counted pulls still hold.
+	// Only `plan` searches for it, for manifests whose result is CannotTell.
+	DaemonSets *int `json:"daemonSets,omitempty"`
+	// AtLeast is true if the search ended at that size or number, and the pulls may hold with more too.
 	AtLeast bool `json:"atLeast,omitempty"`
 	// FailsAt is a size below the one that was asked about, at which the pulls do not hold although they hold at that one. Nodes
 	// is then smaller still.

@@ -1,4 +1,4 @@
-// Package margin finds the number of nodes up to which the pulls hold.
+// Package margin finds the number of nodes, or of further DaemonSets, up to which the pulls hold.
 package margin
 
 import (
@@ -61,7 +61,7 @@ func NewSearch(source *importer.Source, plan capture.Plan, sc *scenario.Scenario
 // AddMarginInNodes completes the margin of a verdict.
 func (s *Search) AddMarginInNodes(ctx context.Context, v *report.Verdict, sc *scenario.Scenario) error {
 	limited := slices.ContainsFunc(sc.Spec.Registries, func(r scenario.Registry) bool { return len(r.Limiters) > 0 })
-	if v.Result == report.CannotTell || v.Result == report.Hold && !limited {
+	if v.Result == report.Hold && !limited {
 		return nil
 	}
 	s.verdicts = map[int]*report.Verdict{s.asked: v}
@@ -124,7 +124,7 @@ func (s *Search) search(at verdicts) (int, error) {
 // verdictAt returns the verdict with a number of nodes.
 func (s *Search) verdictAt(ctx context.Context, nodes int) (*report.Verdict, error) {
 	if s.verdicts[nodes] == nil {
-		verdict, err := s.judge(ctx, nodes)
+		verdict, err := judge(ctx, &s.effort, func() (*scenario.Scenario, error) { return s.scenarioOf(nodes) })
 		if err != nil {
 			return nil, fmt.Errorf("trying %s %d for the margin: %w", s.flag, nodes, err)
 		}
@@ -133,11 +133,12 @@ func (s *Search) verdictAt(ctx context.Context, nodes int) (*report.Verdict, err
 	return s.verdicts[nodes], nil
 }
 
-func (s *Search) judge(ctx context.Context, nodes int) (*report.Verdict, error) {
-	if err := s.effort.Check(); err != nil {
+// judge imports a scenario and returns its verdict, unless a search has spent its effort.
+func judge(ctx context.Context, spent *effort.Meter, imported func() (*scenario.Scenario, error)) (*report.Verdict, error) {
+	if err := spent.Check(); err != nil {
 		return nil, err
 	}
-	sc, err := s.scenarioOf(nodes)
+	sc, err := imported()
 	if err != nil {
 		return nil, err
 	}
@@ -146,7 +147,7 @@ func (s *Search) judge(ctx context.Context, nodes int) (*report.Verdict, error) 
 	if err != nil {
 		return nil, err
 	}
-	s.effort.Add(result.Events*int64(result.Verdict.Seeds) + importCost*int64(len(sc.Spec.Workloads)))
+	spent.Add(result.Events*int64(result.Verdict.Seeds) + importCost*int64(len(sc.Spec.Workloads)))
 	return result.Verdict, nil
 }
 

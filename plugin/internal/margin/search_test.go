@@ -20,8 +20,7 @@ func TestMarginSearchEndsWhenItsEffortIsSpent(t *testing.T) {
 			nodePools: [{name: p, nodes: 1, daemonSets: [agent]}], timeline: [{at: 0s, addNodes: {pool: p, count: %d}}]}}`, nodes-1))
 	}
 	for asked, want := range map[int]int{2: 3, 50: 0, 150: 0} {
-		first := Search{scenarioOf: scenarioOf}
-		verdict, err := first.judge(t.Context(), asked)
+		verdict, err := judge(t.Context(), &effort.Meter{}, func() (*scenario.Scenario, error) { return scenarioOf(asked) })
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -101,7 +101,7 @@ func (p *Progress) Keep(partial report.Result) {
 // whether it has printed the verdict.
 func (p *Progress) OnVerdict(show func(report.Result) bool) { p.showVerdict = show }
 
-// SearchesMargin records that the result lacks only the margin in nodes.
+// SearchesMargin records that the result lacks only the margin.
 func (p *Progress) SearchesMargin(result report.Result) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -126,7 +126,7 @@ func (p *Progress) tell() {
 	switch {
 	case since == 0 || !p.s.IsProgressDue(now):
 	case p.atMargin:
-		p.s.Notef("%s: running for %s, now searching for the margin in nodes", name, since)
+		p.s.Notef("%s: running for %s, now searching for the margin", name, since)
 	default:
 		p.s.Notef("%s: %s%s", name, progressText(since, p.ended, p.runs), p.position.clause())
 	}
@@ -157,7 +157,7 @@ func (p *Progress) missing() string {
 	}
 	switch {
 	case p.atMargin:
-		return "the margin in nodes was found"
+		return "the margin was found"
 	case len(p.partial.Policies) < policies:
 		return "Pace or another policy had run, so a better remedy may be missing"
 	}
