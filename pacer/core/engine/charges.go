@@ -32,13 +32,7 @@ func (p prices) appendCharges(out []charge, g *group, pending *pendingPods) []ch
 		p.addClosedNodes(out, g, pods)
 		return p.appendGrowth(out, g, pending)
 	}
-	var nodes bitset.Set
-	for _, held := range g.held.pods {
-		if n := held.node.Get(); n != nil {
-			nodes.Add(n.index)
-		}
-	}
-	out = p.appendImageCharges(out, p.cluster.uses(g), nodes, pods)
+	out = p.appendImageCharges(out, p.cluster.uses(g), g.queuedNodes().nodes, pods)
 	for i := range out {
 		out[i].ask.EachPod = false // each has a node of its own
 	}

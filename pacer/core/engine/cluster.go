@@ -346,6 +346,7 @@ func (c *cluster) forgetNodeIndexes() {
 	}
 	for _, g := range c.groups {
 		g.podCounts = podCounts{}
+		g.nodeQueue = nil
 		g.revision.running = nil
 	}
 }
@@ -542,6 +543,26 @@ func (c *cluster) nodesHavingImages(nodes bitset.Set, g *group, uses []use, pull
 			}
 			nodes[w] &= word
 		}
+	}
+	return nodes
+}
+
+// withoutColdNodes returns a new set without the nodes that lack an image of a group, do not pull it, and have an account that would
+// pay for it. A pod of the group certainly begins a pull there, so [prices.newPulls] need only be asked about the others.
+func (c *cluster) withoutColdNodes(nodes bitset.Set, g *group) bitset.Set {
+	nodes = slices.Clone(nodes)
+	uses := c.uses(g)
+	for i := range uses {
+		u := &uses[i]
+		var cold bitset.Set
+		for _, a := range u.accounts {
+			cold.AddAll(c.nodes.behind(a.Egress))
+		}
+		cold.RemoveAll(c.nodes.having(u))
+		for _, pulling := range u.pulling {
+			cold.RemoveAll(pulling.all)
+		}
+		nodes.RemoveAll(cold)
 	}
 	return nodes
 }

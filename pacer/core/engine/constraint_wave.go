@@ -51,7 +51,7 @@ func (t *turn) waveOf(c *candidate) wave {
 	released, ungated := t.cluster.unbound(g, t.now)
 	pulling := released + ungated + len(g.bound.pods)
 	if g.Pinned {
-		pulling = len(g.bound.matching((*pod).nodeExists))
+		pulling = g.bound.count((*pod).nodeExists)
 	}
 	size := g.Waves.Size
 	if size > 0 && g.Waves.By != "Node" && g.Waves.By != "" {

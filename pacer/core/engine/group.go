@@ -132,6 +132,9 @@ func (g *group) countHeld(p *pod, delta int) {
 	if p.prepared != nil {
 		g.prepared += delta
 	}
+	if g.nodeQueue != nil {
+		g.nodeQueue.count(p, delta)
+	}
 }
 
 func (g *group) countUnbound(p *pod, delta int) {

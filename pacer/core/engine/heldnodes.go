@@ -2,48 +2,54 @@ package engine
 
 import (
 	"cmp"
+	"iter"
 	"slices"
 )
 
 // heldNodes is the held nodes of a candidate. They are released spread over egress groups and zones, the oldest of each first.
 type heldNodes struct {
-	pods []*pod // sorted by egress group and zone, and then by age
+	queue    *nodeQueue         // only read
+	released map[*pod]bool      // the pods that this turn has released
+	passed   map[egressZone]int // how many of the oldest in a zone are known to be among them
 	// egressPulls and zonePulls count the nodes that pull there already, or are released.
 	egressPulls map[string]int
 	zonePulls   map[egressZone]int
 	next        []*pod // the nodes that are released next
 }
 
-// egressZone is a zone within an egress group.
-type egressZone struct{ egress, name string }
-
-func zoneOf(p *pod) egressZone { return egressZone{p.node.Get().Egress, p.node.Get().Zone} }
-
-// heldNodesOf collects the held nodes of a group. It leaves out nodes that are not there: nobody can say what they
-// would pull.
 func heldNodesOf(g *group) *heldNodes {
-	l := &heldNodes{egressPulls: map[string]int{}, zonePulls: map[egressZone]int{}}
-	l.pods = g.held.matching(func(p *pod) bool { return p.nodeExists() && !p.foreignGate })
-	slices.SortFunc(l.pods, func(p, q *pod) int {
-		return cmp.Or(cmp.Compare(zoneOf(p).egress, zoneOf(q).egress), cmp.Compare(zoneOf(p).name, zoneOf(q).name), olderFirst(p, q))
-	})
-	l.notePulling(g.bound.matching((*pod).nodeExists))
+	l := &heldNodes{
+		queue:       g.queuedNodes(),
+		released:    map[*pod]bool{},
+		passed:      map[egressZone]int{},
+		egressPulls: map[string]int{},
+		zonePulls:   map[egressZone]int{},
+	}
+	for _, p := range g.bound.pods {
+		if p.nodeExists() {
+			l.notePulling(p)
+		}
+	}
 	return l
 }
 
-func (l *heldNodes) notePulling(pods []*pod) {
-	for _, p := range pods {
-		l.egressPulls[zoneOf(p).egress]++
-		l.zonePulls[zoneOf(p)]++
-	}
+func (l *heldNodes) notePulling(p *pod) {
+	zone := zoneOf(p)
+	l.egressPulls[zone.egress]++
+	l.zonePulls[zone]++
 }
 
 // firstOfEachZone returns the oldest node of each zone. The zone where the fewest nodes pull comes first.
 func (l *heldNodes) firstOfEachZone() []*pod {
 	var out []*pod
-	for i, p := range l.pods {
-		if i == 0 || zoneOf(p) != zoneOf(l.pods[i-1]) {
-			out = append(out, p)
+	for zone, pods := range l.queue.byZone {
+		pods = pods[l.passed[zone]:]
+		for len(pods) > 0 && l.released[pods[0]] {
+			pods = pods[1:]
+			l.passed[zone]++
+		}
+		if len(pods) > 0 {
+			out = append(out, pods[0])
 		}
 	}
 	slices.SortFunc(out, func(p, q *pod) int {
@@ -57,11 +63,30 @@ func (l *heldNodes) firstOfEachZone() []*pod {
 }
 
 func (l *heldNodes) removeNext() {
-	l.notePulling(l.next)
-	l.pods = slices.DeleteFunc(l.pods, func(p *pod) bool { return slices.Contains(l.next, p) })
+	for _, p := range l.next {
+		l.released[p] = true
+		l.notePulling(p)
+	}
 	l.next = nil
 }
 
-func (l *heldNodes) oldestFirst() []*pod {
-	return slices.SortedFunc(slices.Values(l.pods), olderFirst)
+// oldestFirst yields the nodes that are still held.
+func (l *heldNodes) oldestFirst() iter.Seq[*pod] {
+	return func(yield func(*pod) bool) {
+		for _, p := range l.queue.byAge {
+			if !l.released[p] && !yield(p) {
+				return
+			}
+		}
+	}
+}
+
+// matching returns the nodes that are still held and for which match is true, the oldest first.
+func (l *heldNodes) matching(match func(*pod) bool) (out []*pod) {
+	for p := range l.oldestFirst() {
+		if match(p) {
+			out = append(out, p)
+		}
+	}
+	return out
 }

@@ -164,8 +164,9 @@ type group struct {
 	revision     *revision
 	nameHash     uint64 // decides between equal nodes, so that not all workloads choose the same
 
-	podCounts   podCounts // cache
-	uses        []use     // cache of Images, as of usesVersion
+	podCounts   podCounts  // cache
+	nodeQueue   *nodeQueue // cache; see queuedNodes
+	uses        []use      // cache of Images, as of usesVersion
 	usesVersion int
 }
 

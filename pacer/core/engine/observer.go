@@ -65,6 +65,9 @@ func (o *observer) addAccount(now time.Time, a Account) {
 func (o *observer) observeNode(now time.Time, n Node) {
 	before := o.cluster.nodes.find(n.ID)
 	isNewToZone := before == nil || before.Zone != n.Zone
+	if !isNewToZone && (before.Egress != n.Egress || before.Coming != n.Coming) {
+		o.cluster.forgetNodeQueues()
+	}
 	o.cluster.nodes.observe(now, n, o.cluster.replacing)
 	if isNewToZone {
 		o.cluster.forgetNodeIndexes()

@@ -97,7 +97,11 @@ func (p *placer) unitsToCome(a *accountState) core.Units {
 // releaseWarmNodes releases the held nodes that need no pull.
 func (p *placer) releaseWarmNodes(c *candidate) {
 	t := p.turn
-	warm := slices.DeleteFunc(c.heldNodes.oldestFirst(), func(held *pod) bool { return len(p.pullsOf(c, held)) > 0 })
+	mayBeWarm := t.cluster.withoutColdNodes(c.heldNodes.queue.nodes, c.group)
+	if mayBeWarm.IsEmpty() {
+		return
+	}
+	warm := c.heldNodes.matching(func(held *pod) bool { return mayBeWarm.Has(held.node.Get().index) && len(p.pullsOf(c, held)) == 0 })
 	if t.releasable(c) >= len(warm) {
 		t.releaseThese(c, warm, c.freeReason())
 	}
@@ -127,7 +131,7 @@ func (p *placer) releaseHopelessNodes(c *candidate) {
 		return
 	}
 	need := map[core.AccountID]core.Units{}
-	for _, held := range c.heldNodes.oldestFirst() {
+	for held := range c.heldNodes.oldestFirst() {
 		if held.holdUntil == stamp.None {
 			continue
 		}
@@ -161,7 +165,7 @@ func (p *placer) neededBehindMirror(c *candidate) []*pod {
 	if c.reason != core.WaitingForBudget || slices.ContainsFunc(c.charges, mayBeThrottled) {
 		return nil
 	}
-	needed := slices.DeleteFunc(c.heldNodes.oldestFirst(), func(held *pod) bool { return !t.onNeededNode(held) })
+	needed := c.heldNodes.matching(t.onNeededNode)
 	return needed[:min(len(needed), max(t.mayGo(c), 0))]
 }
 
@@ -171,8 +175,8 @@ func (p *placer) neededAtOnce(c *candidate) []*pod {
 	if !slices.ContainsFunc(c.charges, func(charge charge) bool { return charge.account.ledger.Shares() }) {
 		return nil
 	}
-	return slices.DeleteFunc(c.heldNodes.oldestFirst(), func(held *pod) bool {
-		return !p.turn.onNeededNode(held) || !slices.ContainsFunc(p.pullsOf(c, held), func(pull Pull) bool { return p.pullsInVain(c, pull) })
+	return c.heldNodes.matching(func(held *pod) bool {
+		return p.turn.onNeededNode(held) && slices.ContainsFunc(p.pullsOf(c, held), func(pull Pull) bool { return p.pullsInVain(c, pull) })
 	})
 }
 

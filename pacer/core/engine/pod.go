@@ -163,6 +163,16 @@ func (s *podSet) matching(match func(*pod) bool) []*pod {
 	return out
 }
 
+// count returns for how many pods match is true.
+func (s *podSet) count(match func(*pod) bool) (pods int) {
+	for _, p := range s.pods {
+		if match(p) {
+			pods++
+		}
+	}
+	return pods
+}
+
 // podTable finds pods by name.
 type podTable struct {
 	named    map[core.PodID]*pod

@@ -62,7 +62,7 @@ func (t *turn) releasePrepared(c *candidate) {
 // A DaemonSet asks for the deletion of all its pods, because after each denial it picks another. If all those nodes pulled, a registry
 // that fails would get the attempts of 100 nodes where the rollout alone makes those of one.
 func (g *group) prePullPods() int {
-	return len(g.bound.matching(func(p *pod) bool { return p.phase == PodBound && p.nodeExists() }))
+	return g.bound.count(func(p *pod) bool { return p.phase == PodBound && p.nodeExists() })
 }
 
 // prePullWaitsForProbe reports whether the pull for a held deletion waits for a probe. The webhook may have held the deletion because

@@ -35,6 +35,13 @@ func (s Set) Remove(i int) {
 	}
 }
 
+// RemoveAll removes the members of another set.
+func (s Set) RemoveAll(other Set) {
+	for w := range min(len(s), len(other)) {
+		s[w] &^= other[w]
+	}
+}
+
 // Has reports whether i is a member.
 func (s Set) Has(i int) bool {
 	return i/64 < len(s) && s[i/64]&(1<<(i%64)) != 0
@@ -65,9 +72,7 @@ func (s Set) And(other Set) Set {
 // Without returns a new set with the members of s that are not in the other set.
 func (s Set) Without(other Set) Set {
 	out := slices.Clone(s)
-	for w := range out {
-		out[w] &^= other.Word(w)
-	}
+	out.RemoveAll(other)
 	return out
 }
 
