@@ -363,7 +363,7 @@ func (b *breakers) forgetFailures(now time.Time, p *pod, image core.Image) {
 	if len(p.failures) == 0 {
 		return
 	}
-	p.setFailures(slices.DeleteFunc(p.failures, func(f failure) bool {
+	forget := func(f failure) bool {
 		if image != "" && f.image != image {
 			return false
 		}
@@ -372,7 +372,8 @@ func (b *breakers) forgetFailures(now time.Time, p *pod, image core.Image) {
 			a.failureRate.Forget(p.id)
 		}
 		return true
-	}))
+	}
+	p.changeFailures(func() { p.failures = slices.DeleteFunc(p.failures, forget) })
 	r := p.failingRevision
 	if r == nil || len(p.failures) > 0 {
 		return

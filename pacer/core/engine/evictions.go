@@ -243,7 +243,7 @@ func (x evictionPlanner) retryPulls() {
 	}
 	var throttled []evictions.ThrottledPod
 	for _, g := range t.cluster.sortedGroups() {
-		if g.failing == 0 {
+		if g.failing == 0 || !g.failsOnAny(free) { // a registry without a limit has free units in every turn
 			continue
 		}
 		for _, p := range g.bound.pods {

@@ -166,9 +166,7 @@ func (g *group) countOnNode(p *pod, delta int) {
 	if p.terminating {
 		g.terminating = addOrRemove(g.terminating, p, delta)
 	}
-	if len(p.failures) > 0 {
-		g.failing += delta
-	}
+	g.countFailures(p, delta)
 	if n := p.node.Get(); n != nil {
 		g.podCounts.add(n, int32(delta))
 		if running := g.revision.running; running != nil && p.set == &g.pulled {
@@ -178,6 +176,33 @@ func (g *group) countOnNode(p *pod, delta int) {
 			}
 		}
 	}
+}
+
+func (g *group) countFailures(p *pod, delta int) {
+	if len(p.failures) == 0 {
+		return
+	}
+	g.failing += delta
+	if g.failuresOn == nil {
+		g.failuresOn = map[core.AccountID]int{}
+	}
+	for i := range p.failures {
+		account := p.failures[i].account
+		g.failuresOn[account] += delta
+		if g.failuresOn[account] == 0 {
+			delete(g.failuresOn, account)
+		}
+	}
+}
+
+// failsOnAny reports whether a pod of the group has failed to pull from an account that has some of these units.
+func (g *group) failsOnAny(units map[core.AccountID]core.Units) bool {
+	for account := range g.failuresOn {
+		if units[account] > 0 {
+			return true
+		}
+	}
+	return false
 }
 
 // podsOnNodes returns how many pods have a node and stay there. Those that are being deleted have successors already.

@@ -150,8 +150,11 @@ type group struct {
 	released, ungated int
 	unschedulable     []*pod
 
+	// Among the pods on nodes: how many have a failed pull, and how many of their failures name each account.
+	failing    int
+	failuresOn map[core.AccountID]int
+
 	terminating  []*pod    // the pods on nodes that are being deleted
-	failing      int       // how many of the pods on nodes have a failed pull
 	keepsPlaces  bool      // the last decision kept places for some of its held pods
 	marked       int       // how many of its pods the last decision showed to autoscalers
 	pastPulls    int       // the most pods that had pulled everything at once

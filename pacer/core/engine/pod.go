@@ -97,13 +97,15 @@ func (p *pod) hasFailedSince(image core.Image, since stamp.Time) bool {
 func (p *pod) keepFailure(next failure) (changed bool) {
 	last := p.failureOf(next.image)
 	if last == nil {
-		p.setFailures(append(p.failures, next))
+		p.changeFailures(func() { p.failures = append(p.failures, next) })
 		return true
 	}
 	last.failedAt = next.failedAt
-	changed = *last != next
-	*last = next
-	return changed
+	if *last == next {
+		return false
+	}
+	p.changeFailures(func() { *last = next })
+	return true
 }
 
 // lastFailure returns the newest of a pod's failures. It must have one.
@@ -111,13 +113,15 @@ func (p *pod) lastFailure() failure {
 	return slices.MaxFunc(p.failures, func(a, b failure) int { return cmp.Compare(a.failedAt, b.failedAt) })
 }
 
-// setFailures replaces the failures of a pod, and keeps its group and its pulls up to date.
-func (p *pod) setFailures(failures []failure) {
-	g := p.group.Get()
-	if g != nil && (p.set == &g.bound || p.set == &g.pulled) {
-		g.failing += min(len(failures), 1) - min(len(p.failures), 1)
+// changeFailures lets a function change the failures of a pod, and keeps its group and its pulls up to date.
+func (p *pod) changeFailures(change func()) {
+	if g := p.group.Get(); g != nil && (p.set == &g.bound || p.set == &g.pulled) {
+		g.countFailures(p, -1)
+		change()
+		g.countFailures(p, 1)
+	} else {
+		change()
 	}
-	p.failures = failures
 	for _, running := range p.pulls {
 		running.reviewFailures()
 	}
