@@ -11,6 +11,7 @@ import (
 	"github.com/pullpace/pace/pacer/core/engine/internal/bitset"
 	"github.com/pullpace/pace/pacer/core/engine/internal/evictions"
 	"github.com/pullpace/pace/pacer/core/engine/internal/hash"
+	"github.com/pullpace/pace/pacer/core/engine/internal/learner"
 	"github.com/pullpace/pace/pacer/core/engine/internal/ref"
 	"github.com/pullpace/pace/pacer/core/engine/internal/scaleup"
 	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
@@ -47,6 +48,8 @@ type cluster struct {
 	revisionList []*revision // sorted by name; nil: has to be sorted again
 	spareIndexes map[podKind]*spareIndex
 	separations  *separationIndex // nil: has to be built again
+
+	transfers []learner.Transfer // memory for starvedTransfers
 }
 
 func newCluster(cfg Config) *cluster {

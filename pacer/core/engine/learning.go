@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"cmp"
 	"time"
 
 	"github.com/pullpace/pace/pacer/core/engine/internal/learner"
@@ -116,27 +115,43 @@ func (c *cluster) learnFromTransfer(now time.Time, running *pull, p *pod, seen P
 // may without a further event, or zero.
 func (c *cluster) findStall(now time.Time, a *account) (stall learner.Stall, found bool, lookAt time.Time) {
 	many := c.manyPulls()
-	if (a.pullingNodes < many && !a.learner.HasStarved(now)) || !a.learns(now) {
+	if !a.learns(now) {
 		return stall, false, lookAt
 	}
 	var starved []learner.Transfer
-	for _, running := range a.pulls {
-		t, runs := transferOf(now, running)
-		if !runs || a.pullingNodes < many {
-			continue
-		}
-		if left := a.learner.StarvesAfter(t) - t.Took; left > 0 {
-			lookAt = quota.Earlier(lookAt, now.Add(max(left, TurnIdle)))
-		} else {
-			starved = append(starved, t)
-		}
+	if a.pullingNodes >= many {
+		starved, lookAt = c.starvedTransfers(now, a)
 	}
 	stall, found = a.learner.Stall(now, starved, a.pullingNodes, many)
 	return stall, found, lookAt
 }
 
+// starvedTransfers returns the running pulls of an account that are starved, and when the next of the others will be, or zero. The list
+// is valid until the next call.
+func (c *cluster) starvedTransfers(now time.Time, a *account) (starved []learner.Transfer, nextAt time.Time) {
+	starved = c.transfers[:0]
+	at := stamp.Of(now)
+	soonest := time.Duration(0)
+	for _, running := range a.pulls[a.inBackOff:] {
+		t, runs := transferOf(at, running)
+		if !runs {
+			continue
+		}
+		if left := a.learner.StarvesAfter(t) - t.Took; left <= 0 {
+			starved = append(starved, t)
+		} else if soonest == 0 || left < soonest {
+			soonest = left
+		}
+	}
+	c.transfers = starved
+	if soonest > 0 {
+		nextAt = now.Add(max(soonest, TurnIdle))
+	}
+	return starved, nextAt
+}
+
 // transferOf describes a pull if it is the first on its node, and the size of its image is known.
-func transferOf(now time.Time, p *pull) (learner.Transfer, bool) {
+func transferOf(now stamp.Time, p *pull) (learner.Transfer, bool) {
 	n := p.key.node
 	if len(n.announced) == 0 || n.announced[0].image != p.key.image || p.failedOnce || !p.tellsOfRegistry(n.announced[0].pod) {
 		return learner.Transfer{}, false
@@ -144,8 +159,11 @@ func transferOf(now time.Time, p *pull) (learner.Transfer, bool) {
 	first := &n.announced[0]
 	g := first.pod.group.Get()
 	t := learner.Transfer{
-		Node: n.ID, Namespace: g.Namespace, Image: first.image, Bytes: cmp.Or(first.bytes, g.revision.sizes[first.image]),
-		Took: stamp.Of(now).Sub(first.runsSince), OnNode: int(first.onNode), Load: p.key.account.pullingNodes,
+		Node: n.ID, Namespace: g.Namespace, Image: first.image, Bytes: first.bytes,
+		Took: now.Sub(first.runsSince), OnNode: int(first.onNode), Load: p.key.account.pullingNodes,
+	}
+	if t.Bytes == 0 {
+		t.Bytes = g.revision.sizes[first.image]
 	}
 	return t, t.Bytes > 0 && t.Took < longestStall
 }

@@ -1,7 +1,6 @@
 package learner
 
 import (
-	"maps"
 	"time"
 
 	"github.com/pullpace/pace/pacer/core"
@@ -47,60 +46,34 @@ type Stall struct {
 	BytesPerSecond int64
 }
 
-// HasStarved reports whether a starved pull has ended lately.
-func (l *Learner) HasStarved(now time.Time) bool {
-	for _, p := range l.slow.starved {
-		if now.Sub(p.endedAt) < evidenceWithin {
-			return true
-		}
-	}
-	return false
-}
-
-// Stall returns the stall that the starved pulls show, those that still run and those that have ended lately. load is how many
-// nodes pull now, and many the result of [Many].
+// Stall returns the stall that the starved pulls show, those that still run and those that have ended lately. running has at most one
+// pull of each node. load is how many nodes pull now, and many the result of [Many].
 func (l *Learner) Stall(now time.Time, running []Transfer, load, many int) (Stall, bool) {
-	if len(running)+len(l.slow.starved) < leastStarved || now.Sub(l.slow.fastAt) < time.Minute {
+	ended := l.slow.starved.within(now, evidenceWithin)
+	least := max(leastStarved, 2*len(within(l.slow.fed, now, evidenceWithin)))
+	if len(running)+len(ended) < least || now.Sub(l.slow.fastAt) < time.Minute || (load < many && len(running) == 0 && !l.endedJustNow(now)) {
 		return Stall{}, false
 	}
-	byNode := make(map[core.NodeID]Transfer, len(running))
-	for _, t := range running {
-		byNode[t.Node] = t
+	var sum starvedSum
+	for i := range ended {
+		sum.add(&ended[i].transfer)
 	}
-	for node, p := range l.slow.starved {
-		if now.Sub(p.endedAt) < evidenceWithin {
-			byNode[node] = p.Transfer
+	since := now.Add(-evidenceWithin)
+	for i := range running {
+		if !l.slow.starved.has(running[i].Node, since) {
+			sum.add(&running[i])
 		}
 	}
-	if len(byNode) < max(leastStarved, 2*len(within(l.slow.fed, now, evidenceWithin))) || (load < many && len(running) == 0 && !l.endedJustNow(now)) {
+	if sum.nodes < least {
 		return Stall{}, false
 	}
-	var stall Stall
-	var together int64
-	byNamespace := map[string]int{}
-	for _, t := range byNode {
-		byNamespace[t.Namespace]++
-		stall.Took = max(stall.Took, t.Took)
-		together += int64(t.rate()) * int64(t.Load)
-	}
-	stall.BytesPerSecond = max(1, together/int64(len(byNode)))
-	for namespace, nodes := range byNamespace {
-		if len(byNode)-nodes < 2 {
-			stall.OnlyFor = namespace
-		}
-	}
-	return stall, true
+	return sum.stall(), true
 }
 
 // endedJustNow reports whether a starved pull has ended since the last decisions. Pulls that share a link tend to end together,
 // and none is left running then.
 func (l *Learner) endedJustNow(now time.Time) bool {
-	for _, p := range l.slow.starved {
-		if now.Sub(p.endedAt) < leastStall {
-			return true
-		}
-	}
-	return false
+	return len(l.slow.starved.within(now, leastStall)) > 0
 }
 
 // Stalled notes a stall. It is forgotten soon, unless a pull of the same image turns out to be much faster beside few others.
@@ -130,7 +103,7 @@ func (l *Learner) Transferred(now time.Time, t Transfer, many int) {
 	switch busy, compared := l.slow.busy[t.Image]; {
 	case t.Load >= many && t.rate()/float64(max(t.OnNode, 1)) >= fastFrom:
 		l.slow.fastAt = now
-		l.slow.starved = nil
+		l.slow.starved = starvedPulls{}
 		// A node may have had most layers of any other image, so its speed refutes no comparison.
 		if isSlow && (l.bound == 0 || compared) {
 			l.expiresAt = time.Time{}
@@ -167,13 +140,7 @@ func (l *Learner) confirmSlow(now time.Time, busy, calm Transfer) {
 }
 
 func (l *Learner) noteStarved(now time.Time, t Transfer) {
-	if l.slow.starved == nil {
-		l.slow.starved = map[core.NodeID]starvedPull{}
-	}
-	if len(l.slow.starved)%maxBusyPulls == 0 {
-		maps.DeleteFunc(l.slow.starved, func(_ core.NodeID, p starvedPull) bool { return now.Sub(p.endedAt) >= evidenceWithin })
-	}
-	l.slow.starved[t.Node] = starvedPull{t, now}
+	l.slow.starved.add(now, t)
 	if l.slow.busy == nil || len(l.slow.busy) >= maxBusyPulls {
 		l.slow.busy = map[core.Image]Transfer{}
 	}
