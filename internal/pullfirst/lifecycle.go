@@ -67,7 +67,7 @@ func (r Rollout) Next(now time.Time) (holds []Hold, recheckAt time.Time) {
 		reason := h.reasonToEnd(now, shown)
 		switch turnAt := r.turnAt(h); {
 		case reason == "", r.Together && !allEnd && h.Facts.EndedAs == "":
-			recheck(h.expiresAt())
+			recheck(h.ExpiresAt())
 			recheck(h.timeoutAt())
 		case now.Before(turnAt):
 			holds[i].state = AwaitsSibling
@@ -213,7 +213,7 @@ func (h Hold) withDeadline(now time.Time, shown evidence) Hold {
 
 // reasonToEnd returns why the hold could end now if it were alone, or nothing.
 func (h Hold) reasonToEnd(now time.Time, shown evidence) core.Reason {
-	expiresAt := h.expiresAt()
+	expiresAt := h.ExpiresAt()
 	switch {
 	case h.Facts.EndedAs != "":
 		return h.Facts.EndedAs
@@ -242,8 +242,8 @@ func (h Hold) mayFail(now time.Time, shown evidence) bool {
 	return h.hasFailed || shown.failing || h.Doubted() || nodeIsSuspect || h.awaitsProbe(now) || awaitsOtherNode
 }
 
-// expiresAt returns when the hold expires in its state. It is zero if the hold is blocked, or must reach another state first.
-func (h Hold) expiresAt() time.Time {
+// ExpiresAt returns when the hold expires in its state. It is zero if the hold is blocked, or must reach another state first.
+func (h Hold) ExpiresAt() time.Time {
 	switch {
 	case h.blocked:
 		return time.Time{}

@@ -78,7 +78,7 @@ func newController(spec *scenario.Spec, p *scenario.Pace, index int) (*controlle
 	c.errands = &errands{feed: f, registries: c.registries, nodes: c.nodes, byNode: map[model.NodeID][]*errand{}, byGroup: map[core.GroupID][]*errand{}}
 	c.admission = &admission{feed: f, registries: c.registries, maxHeld: int(*policy.MaxGatedPerNamespace)}
 	policy.ApplyTo(&c.admission.group, v1alpha1.PlaceablePods)
-	c.workloads = &workloads{feed: f, registries: c.registries, nodes: c.nodes, admission: c.admission}
+	c.workloads = &workloads{feed: f, registries: c.registries, nodes: c.nodes, admission: c.admission, groupsByID: map[core.GroupID]*group{}}
 	c.pods = &pods{feed: f, nodes: c.nodes, workloads: c.workloads, admission: c.admission, successors: map[model.PodID]successor{}}
 	c.prePulls = &prePulls{feed: f, nodes: c.nodes, errands: c.errands, workloads: c.workloads}
 	c.steps = &steps{feed: f, workloads: c.workloads, pods: c.pods, admission: c.admission}

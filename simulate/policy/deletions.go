@@ -44,6 +44,7 @@ type heldRollout struct {
 	held      int             // deletions that are not released
 	active    []*heldDeletion // those whose pull the engine has released; it may have some that have ended since
 	changed   []*heldDeletion // those among them whose pull has changed since the last turn
+	blocker   *heldDeletion   // see blockerAmong; nil: there is none
 	recheckAt time.Time
 	proven    bool      // a node has had the images for one of its holds
 	probeAt   time.Time // when the registries are asked next. Zero: no hold wants a probe

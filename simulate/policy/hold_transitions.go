@@ -12,7 +12,7 @@ import (
 )
 
 // advanceHolds takes the holds of a rollout to their next states. While all goes well, it looks only at the pulls that have changed,
-// because a DaemonSet may have thousands under way.
+// because a workload may have thousands under way.
 func (d *deletions) advanceHolds(r *heldRollout) {
 	if !r.probeAt.IsZero() && r.workload.spec.Kind != scenario.DaemonSet {
 		d.moveFailingPulls(r)
@@ -22,15 +22,7 @@ func (d *deletions) advanceHolds(r *heldRollout) {
 	if len(r.changed) == 0 && !due {
 		return
 	}
-	holds := r.changed
-	r.changed = nil
-	if due || r.endsTogether() || !r.probeAt.IsZero() {
-		r.active = slices.DeleteFunc(r.active, (*heldDeletion).isOver)
-		r.recheckAt = time.Time{}
-		holds = r.active
-	} else {
-		holds = slices.DeleteFunc(holds, (*heldDeletion).isOver)
-	}
+	holds := r.takeHoldsToAdvance(due)
 	probes := !r.probeAt.IsZero() && !now.Before(r.probeAt)
 	for _, h := range holds {
 		if probes && h.hold.WantsProbe() {
@@ -40,6 +32,9 @@ func (d *deletions) advanceHolds(r *heldRollout) {
 	}
 	for _, h := range d.transition(r, holds) {
 		d.writtenAt = max(d.writtenAt, d.world.LetDelete(h.pod))
+	}
+	if r.endsTogether() {
+		r.blocker = blockerAmong(holds, now)
 	}
 	switch {
 	case !slices.ContainsFunc(holds, func(h *heldDeletion) bool { return h.hold.WantsProbe() }):
@@ -52,9 +47,25 @@ func (d *deletions) advanceHolds(r *heldRollout) {
 	r.recheckAt = quota.Earlier(r.recheckAt, r.probeAt)
 }
 
+// takeHoldsToAdvance returns the holds that a transition must look at. If they stand for all, it clears recheckAt, which they set anew.
+func (r *heldRollout) takeHoldsToAdvance(due bool) []*heldDeletion {
+	changed := slices.DeleteFunc(r.changed, (*heldDeletion).isOver)
+	r.changed = nil
+	switch {
+	case due, !r.probeAt.IsZero(), r.endsTogether() && !r.staysBlocked(changed):
+		r.active = slices.DeleteFunc(r.active, (*heldDeletion).isOver)
+		r.recheckAt = time.Time{}
+		return r.active
+	case r.endsTogether():
+		r.recheckAt = time.Time{}
+		return slices.Insert(changed, 0, r.blocker)
+	}
+	return changed
+}
+
 // transition applies [pullfirst.Rollout.Next] to some holds, and returns those that it has released.
 func (d *deletions) transition(r *heldRollout, holds []*heldDeletion) (released []*heldDeletion) {
-	rule := pullfirst.Rollout{Together: r.endsTogether(), Proven: r.proven}
+	rule := pullfirst.Rollout{Together: r.endsTogether(), Proven: r.proven, Holds: make([]pullfirst.Hold, 0, len(holds)+1)}
 	for _, h := range holds {
 		rule.Holds = append(rule.Holds, h.hold)
 	}

@@ -49,6 +49,9 @@ func (r *heldRollout) adopt(id model.PodID) bool {
 
 // placeReplacements gives the oldest gated pods their nodes. The newest wait, one for each old pod that is still there.
 func (d *deletions) placeReplacements(r *heldRollout) {
+	if len(r.unplaced) == 0 {
+		return
+	}
 	r.unplaced = slices.DeleteFunc(r.unplaced, func(id model.PodID) bool { return d.world.Pod(id).Phase != model.PodGated })
 	awaiting := 0
 	if r.waitsForOldPods() {

@@ -25,8 +25,7 @@ type standInLine struct {
 	waiting []*heldDeletion // the others, the oldest first
 }
 
-// mostGated is how many stand-ins of a line the engine knows at a time. Each turn sorts all that it knows, and releases no more than
-// this many. With all of them, the run of a DaemonSet would be quadratic in its nodes.
+// mostGated is how many stand-ins of a line the engine knows at a time. A turn releases no more than this many.
 const mostGated = engine.MostWrites
 
 func (d *deletions) lineOf(h *heldDeletion) *standInLine {

@@ -93,8 +93,8 @@ func (c *controller) release(d engine.Decision) (released bool) {
 		if written >= limit {
 			break
 		}
-		i := slices.IndexFunc(c.workloads.groups, func(g *group) bool { return g.announced.ID == r.Group })
-		if i < 0 { // not pods of a workload
+		g := c.workloads.groupsByID[r.Group]
+		if g == nil { // not pods of a workload
 			for _, id := range r.Pods {
 				if written >= limit {
 					break
@@ -107,7 +107,6 @@ func (c *controller) release(d engine.Decision) (released bool) {
 			}
 			continue
 		}
-		g := c.workloads.groups[i]
 		if claim := c.steps.waiting(g); claim != nil {
 			c.steps.release(claim, r, d.ID)
 			wrote(now)

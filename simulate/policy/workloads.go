@@ -23,6 +23,7 @@ type workloads struct {
 	admission  *admission
 	all        []*workload // by number in the world; nil: another cluster has it
 	groups     []*group
+	groupsByID map[core.GroupID]*group
 	changed    []model.WorkloadID // since the last turn
 	// mayRestore are the workloads whose maxUnavailable may be due back, sorted by number. Most turns have none.
 	mayRestore []*workload
@@ -81,7 +82,11 @@ type replicaSet struct {
 
 func (g *group) owner() replicaSet { return replicaSet{g.workload.id, g.revision} }
 
-func (l *workloads) reset() { l.groups, l.changed = nil, nil }
+func (l *workloads) reset() {
+	l.groups = nil
+	l.groupsByID = map[core.GroupID]*group{}
+	l.changed = nil
+}
 
 // meet reads the workloads of the cluster as the run begins.
 func (l *workloads) meet() {
@@ -259,6 +264,7 @@ func (l *workloads) group(w *workload, revision int32, lane engine.Lane) int {
 	g.announced.Owner = ownerOf(w.spec)
 	g.announced.Owner.Gated = !w.neverHeld && !g.announced.Whole // the pods of a step get no gate
 	l.groups = append(l.groups, g)
+	l.groupsByID[g.announced.ID] = g
 	w.groups = append(w.groups, len(l.groups)-1)
 	return len(l.groups) - 1
 }
