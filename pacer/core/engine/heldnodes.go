@@ -65,7 +65,9 @@ func (l *heldNodes) firstOfEachZone() []*pod {
 func (l *heldNodes) removeNext() {
 	for _, p := range l.next {
 		l.released[p] = true
-		l.notePulling(p)
+		if p.node.Get() != nil { // a hold also ends if its node is gone
+			l.notePulling(p)
+		}
 	}
 	l.next = nil
 }

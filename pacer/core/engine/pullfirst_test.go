@@ -8,6 +8,7 @@ import (
 
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/pacer/core/quota"
 )
 
 // holdDeletions declares a group of stand-ins, and one of them for each of the first nodes. Their holds end after ten minutes.
@@ -337,5 +338,17 @@ func TestTheNextPodWaitsForAProbeOnlyNearTheLimit(t *testing.T) {
 		if got := reasonOfHold(m.decide(), "second"); got != tc.want {
 			t.Errorf("%s: the pull is held as %q, want %q", name, got, tc.want)
 		}
+	}
+}
+
+// Pods and nodes are watched apart, so a stand-in may outlast its node.
+func TestAHoldExpiresAlthoughItsNodeIsGone(t *testing.T) {
+	t.Parallel()
+	m := newMachine(100, time.Hour, 1, quota.Settings{})
+	m.holdDeletions(Group{ID: "db"}, 1)
+	m.observe(Event{NodeGone: "n0"})
+	m.advance(10 * time.Minute)
+	if d := m.engine.Decide(m.now); len(d.Releases) != 1 || d.Releases[0].Reason != core.HoldExpired {
+		t.Errorf("releases %+v, want one for %s", d.Releases, core.HoldExpired)
 	}
 }
