@@ -354,6 +354,13 @@ func (c *cluster) forgetNodeIndexes() {
 	}
 }
 
+// forgetNodeQueues drops the queues of all groups, because a node has registered or changed its egress group.
+func (c *cluster) forgetNodeQueues() {
+	for _, g := range c.groups {
+		g.nodeQueue = nil
+	}
+}
+
 // nodesWithRoom returns the index of the nodes that have capacity for pods of a size in a pool.
 func (c *cluster) nodesWithRoom(pool core.PoolID, size Size) *spareIndex {
 	key := podKind{pool, size}

@@ -166,7 +166,7 @@ func (g *group) countOnNode(p *pod, delta int) {
 	if p.terminating {
 		g.terminating = addOrRemove(g.terminating, p, delta)
 	}
-	g.countFailures(p, delta)
+	p.countFailuresIn(g, delta)
 	if n := p.node.Get(); n != nil {
 		g.podCounts.add(n, int32(delta))
 		if running := g.revision.running; running != nil && p.set == &g.pulled {
@@ -174,23 +174,6 @@ func (g *group) countOnNode(p *pod, delta int) {
 			if running[n.index] == 0 {
 				delete(running, n.index)
 			}
-		}
-	}
-}
-
-func (g *group) countFailures(p *pod, delta int) {
-	if len(p.failures) == 0 {
-		return
-	}
-	g.failing += delta
-	if g.failuresOn == nil {
-		g.failuresOn = map[core.AccountID]int{}
-	}
-	for i := range p.failures {
-		account := p.failures[i].account
-		g.failuresOn[account] += delta
-		if g.failuresOn[account] == 0 {
-			delete(g.failuresOn, account)
 		}
 	}
 }

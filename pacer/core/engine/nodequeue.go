@@ -1,25 +1,6 @@
 package engine
 
-import (
-	"slices"
-
-	"github.com/pullpace/pace/pacer/core/engine/internal/bitset"
-)
-
-// nodeQueue is the held pods of a pinned group, in the orders in which turns ask for them. Events keep it sorted, because the
-// rollout of a DaemonSet takes several turns for each node, and all its other nodes are held in each of them.
-type nodeQueue struct {
-	// byAge and byZone have the pods that may be released, the oldest first. They leave out nodes that are not there: nobody can
-	// say what those would pull.
-	byAge  []*pod
-	byZone map[egressZone][]*pod
-
-	nodes  bitset.Set  // the known nodes of all held pods
-	podsOn map[int]int // how many held pods each of them has, by node index
-}
-
-// egressZone is a zone within an egress group.
-type egressZone struct{ egress, name string }
+import "slices"
 
 func zoneOf(p *pod) egressZone { return egressZone{p.node.Get().Egress, p.node.Get().Zone} }
 
@@ -69,11 +50,4 @@ func addOrRemoveByAge(pods []*pod, p *pod, delta int) []*pod {
 		return pods[1:]
 	}
 	return slices.Delete(pods, i, i+1)
-}
-
-// forgetNodeQueues drops the queues of all groups, because a node has registered or changed its egress group.
-func (c *cluster) forgetNodeQueues() {
-	for _, g := range c.groups {
-		g.nodeQueue = nil
-	}
 }

@@ -177,6 +177,21 @@ type group struct {
 // of any size. The order means nothing.
 type podSet struct{ pods []*pod }
 
+// nodeQueue is the held pods of a pinned group, in the orders in which turns ask for them. Events keep it sorted, because the
+// rollout of a DaemonSet takes several turns for each node, and all its other nodes are held in each of them.
+type nodeQueue struct {
+	// byAge and byZone have the pods that may be released, the oldest first. They leave out nodes that are not there: nobody can
+	// say what those would pull.
+	byAge  []*pod
+	byZone map[egressZone][]*pod
+
+	nodes  bitset.Set  // the known nodes of all held pods
+	podsOn map[int]int // how many held pods each of them has, by node index
+}
+
+// egressZone is a zone within an egress group.
+type egressZone struct{ egress, name string }
+
 // podCounts is how many pods of a group are on each node, by node index. They are counted at the first use after the
 // nodes of the cluster change.
 type podCounts struct {

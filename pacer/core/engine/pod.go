@@ -116,14 +116,32 @@ func (p *pod) lastFailure() failure {
 // changeFailures lets a function change the failures of a pod, and keeps its group and its pulls up to date.
 func (p *pod) changeFailures(change func()) {
 	if g := p.group.Get(); g != nil && (p.set == &g.bound || p.set == &g.pulled) {
-		g.countFailures(p, -1)
+		p.countFailuresIn(g, -1)
 		change()
-		g.countFailures(p, 1)
+		p.countFailuresIn(g, 1)
 	} else {
 		change()
 	}
 	for _, running := range p.pulls {
 		running.reviewFailures()
+	}
+}
+
+// countFailuresIn adds the failures of a pod to the counters of its group, or takes them off if delta is -1.
+func (p *pod) countFailuresIn(g *group, delta int) {
+	if len(p.failures) == 0 {
+		return
+	}
+	g.failing += delta
+	if g.failuresOn == nil {
+		g.failuresOn = map[core.AccountID]int{}
+	}
+	for i := range p.failures {
+		account := p.failures[i].account
+		g.failuresOn[account] += delta
+		if g.failuresOn[account] == 0 {
+			delete(g.failuresOn, account)
+		}
 	}
 }
 

@@ -37,15 +37,6 @@ func (l *Learner) StarvesAfter(t Transfer) time.Duration {
 	return max(leastStall, time.Duration(min(seconds, KeptFor.Seconds())*float64(time.Second)))
 }
 
-// Stall is evidence that a registry does not keep up.
-type Stall struct {
-	// OnlyFor is a namespace if nearly all starved pulls are of its pods. Tenants can forge the Events of their own pods.
-	OnlyFor string
-	// Took is how long the slowest of the pulls has run. BytesPerSecond is what all nodes get together, at most.
-	Took           time.Duration
-	BytesPerSecond int64
-}
-
 // Stall returns the stall that the starved pulls show, those that still run and those that have ended lately. running has at most one
 // pull of each node. load is how many nodes pull now, and many the result of [Many].
 func (l *Learner) Stall(now time.Time, running []Transfer, load, many int) (Stall, bool) {
@@ -140,7 +131,7 @@ func (l *Learner) confirmSlow(now time.Time, busy, calm Transfer) {
 }
 
 func (l *Learner) noteStarved(now time.Time, t Transfer) {
-	l.slow.starved.add(now, t)
+	l.slow.starved.add(now, t, evidenceWithin)
 	if l.slow.busy == nil || len(l.slow.busy) >= maxBusyPulls {
 		l.slow.busy = map[core.Image]Transfer{}
 	}

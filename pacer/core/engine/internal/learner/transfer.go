@@ -1,8 +1,6 @@
 package learner
 
 import (
-	"maps"
-	"slices"
 	"time"
 
 	"github.com/pullpace/pace/pacer/core"
@@ -34,17 +32,4 @@ type Transfer struct {
 // rate returns the most bytes a second that the node may have received meanwhile.
 func (t Transfer) rate() float64 {
 	return float64(t.Bytes) * float64(max(t.OnNode, 1)) / max(t.Took.Seconds(), 0.001)
-}
-
-// slowness is what transfers have shown.
-type slowness struct {
-	starved  starvedPulls            // those that have ended lately
-	busy     map[core.Image]Transfer // the slowest starved pull of some images
-	nodeRate map[core.NodeID]float64 // of nodes that are slow even while few others pull
-	fed      []time.Time             // when pulls ended beside many others that got twice the rate of a starved one
-	fastAt   time.Time               // when a pull was last fast beside many others
-}
-
-func (s slowness) clone() slowness {
-	return slowness{starved: s.starved.clone(), busy: maps.Clone(s.busy), nodeRate: maps.Clone(s.nodeRate), fed: slices.Clone(s.fed), fastAt: s.fastAt}
 }
