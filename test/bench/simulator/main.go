@@ -1,7 +1,8 @@
 //go:build linux
 
 // Command simulator measures how the CPU time and memory of `kubectl pace simulate`, `plan` and `simulate import` grow with the
-// cluster. It simulates a scale-up, a release and a node replacement at two sizes, with Pace and without.
+// cluster. It simulates a scale-up, a release and a node replacement at two sizes, with Pace and without. It does the same for two
+// sets of manifests whose workloads stay the same while the nodes grow.
 //
 //	go run ./test/bench/simulator [-nodes 2000] [-rounds 1] [-against COMMIT]
 //	go run ./test/bench/simulator -print release > release.yaml
@@ -19,6 +20,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"syscall"
+	"time"
 
 	"github.com/pullpace/pace/release"
 )
@@ -71,11 +73,16 @@ func (o options) run(ctx context.Context) (err error) {
 		return err
 	}
 	if o.print != "" {
-		return printScenario(ctx, current, o.print, o.nodes)
+		return printScenario(ctx, current, here, o.print, o.nodes)
 	}
 	var b benchmark
 	for _, s := range shapes() {
 		if err := b.addShape(ctx, current, s, o.nodes); err != nil {
+			return err
+		}
+	}
+	for _, s := range samples(here) {
+		if err := b.addSample(ctx, current, s, o.nodes); err != nil {
 			return err
 		}
 	}
@@ -107,12 +114,15 @@ type pair struct {
 	paced   *measurement
 }
 
-func (b *benchmark) addPair(ctx context.Context, p plugin, s shape, nodes int) (pair, error) {
-	scenario, _, err := p.run(ctx, s.command(nodes, "simulate", "import"))
+// importer returns the command that imports a scenario which ends with this many nodes.
+type importer func(nodes int) command
+
+func (b *benchmark) addPair(ctx context.Context, p plugin, name string, imports importer, nodes int) (pair, error) {
+	scenario, _, err := p.run(ctx, imports(nodes))
 	if err != nil {
 		return pair{}, err
 	}
-	name := fmt.Sprintf("%s, %d nodes", s.name, nodes)
+	name = fmt.Sprintf("%s, %d nodes", name, nodes)
 	return pair{
 		unpaced: b.measure(name+", without Pace", p, singleRun(string(scenario), "none")),
 		paced:   b.measure(name+", with Pace", p, singleRun(string(scenario), "pace")),
@@ -120,11 +130,11 @@ func (b *benchmark) addPair(ctx context.Context, p plugin, s shape, nodes int) (
 }
 
 func (b *benchmark) addShape(ctx context.Context, p plugin, s shape, nodes int) error {
-	small, err := b.addPair(ctx, p, s, nodes/growth)
+	small, err := b.addPair(ctx, p, s.name, s.importCommand, nodes/growth)
 	if err != nil {
 		return err
 	}
-	large, err := b.addPair(ctx, p, s, nodes)
+	large, err := b.addPair(ctx, p, s.name, s.importCommand, nodes)
 	if err != nil {
 		return err
 	}
@@ -134,6 +144,23 @@ func (b *benchmark) addShape(ctx context.Context, p plugin, s shape, nodes int) 
 		ratio{name: s.name + ": plan / one run without Pace", of: plan, to: large.unpaced, goal: cpuAtMost(20)},
 		ratio{name: s.name + ": ten times the size, without Pace", of: large.unpaced, to: small.unpaced, goal: asTheEvents()},
 		ratio{name: s.name + ": ten times the size, with Pace", of: large.paced, to: small.paced, goal: asTheEvents()},
+	)
+	return nil
+}
+
+func (b *benchmark) addSample(ctx context.Context, p plugin, s sample, nodes int) error {
+	small, err := b.addPair(ctx, p, s.name, s.importCommand, nodes/growth)
+	if err != nil {
+		return err
+	}
+	large, err := b.addPair(ctx, p, s.name, s.importCommand, nodes)
+	if err != nil {
+		return err
+	}
+	b.ratios = append(b.ratios,
+		ratio{name: s.name + ": with Pace / without", of: large.paced, to: large.unpaced, goal: cpuAtMostPlus(6, time.Second)},
+		ratio{name: s.name + ": ten times the nodes, without Pace", of: large.unpaced, to: small.unpaced, goal: cpuAtMost(15)},
+		ratio{name: s.name + ": ten times the nodes, with Pace", of: large.paced, to: small.paced, goal: cpuAtMost(15)},
 	)
 	return nil
 }
@@ -157,7 +184,7 @@ func (b *benchmark) addPlans(p plugin) {
 
 // addImport imports nearly as many workloads as a scenario can hold, because the start of the process would hide the time for few.
 func (b *benchmark) addImport(p plugin) {
-	const workloads = 12_000
+	const workloads = 7000
 	importOf := func(workloads int) *measurement {
 		c := command{
 			args:  []string{"simulate", "import", "-f", "-", "--nodes", strconv.Itoa(workloads / 12), "--grow-by", "2"},

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"text/tabwriter"
+	"time"
 
 	"github.com/pullpace/pace/simulate/report"
 )
@@ -64,6 +65,14 @@ func cpuAtMost(factor float64) goal {
 	return goal{
 		text:  fmt.Sprintf("CPU at most %g", factor),
 		isMet: func(r ratio) bool { return r.cpu() <= factor },
+	}
+}
+
+// cpuAtMostPlus allows some more time, for a run that is compared with a very short one.
+func cpuAtMostPlus(factor float64, more time.Duration) goal {
+	return goal{
+		text:  fmt.Sprintf("CPU at most %g, plus %v", factor, more),
+		isMet: func(r ratio) bool { return (r.of.cpu - more).Seconds() <= factor*r.to.cpu.Seconds() },
 	}
 }
 

@@ -6,22 +6,30 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"slices"
+
+	"github.com/pullpace/pace/release"
 )
 
-const scenarioNames = "scale-up, release, replacement, million or services"
+const scenarioNames = "scale-up, release, replacement, agents, shop, million or services"
 
 // printScenario prints a scenario, for example to profile it.
-func printScenario(ctx context.Context, p plugin, name string, nodes int) error {
+func printScenario(ctx context.Context, p plugin, source release.Tree, name string, nodes int) error {
 	if text, known := map[string]string{"million": million, "services": services}[name]; known {
 		_, err := fmt.Print(text)
 		return err
 	}
-	i := slices.IndexFunc(shapes(), func(s shape) bool { return s.name == name })
-	if i < 0 {
+	importers := map[string]importer{}
+	for _, s := range shapes() {
+		importers[s.name] = s.importCommand
+	}
+	for _, s := range samples(source) {
+		importers[s.name] = s.importCommand
+	}
+	imports, known := importers[name]
+	if !known {
 		return fmt.Errorf("unknown scenario %q: use %s", name, scenarioNames)
 	}
-	text, _, err := p.run(ctx, shapes()[i].command(nodes, "simulate", "import"))
+	text, _, err := p.run(ctx, imports(nodes))
 	if err != nil {
 		return err
 	}

@@ -44,6 +44,8 @@ func (s shape) command(nodes int, words ...string) command {
 	}
 }
 
+func (s shape) importCommand(nodes int) command { return s.command(nodes, "simulate", "import") }
+
 // manifests returns workloads with an image each on Docker Hub. Every 75th is a DaemonSet, a tenth are CronJobs, a tenth are
 // StatefulSets, and the others are Deployments.
 func manifests(workloads, replicas int) string {
