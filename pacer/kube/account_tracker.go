@@ -66,7 +66,7 @@ func (t *accountTracker) refreshAccounts() {
 	}
 	changed := !reflect.DeepEqual(peers, t.peers)
 	t.peers = peers
-	if changed || slices.ContainsFunc(t.policies.rules.budgets, func(b *budget) bool { return b.perNode }) {
+	if changed || slices.ContainsFunc(budgetsIn(t.policies.rules), func(b *budget) bool { return b.perNode }) {
 		t.announceAccounts()
 	}
 }
@@ -82,7 +82,7 @@ func (t *accountTracker) announceAccounts() {
 	for _, n := range t.nodes.byID {
 		nodes = append(nodes, n.object)
 	}
-	for _, b := range t.policies.rules.budgets {
+	for _, b := range budgetsIn(t.policies.rules) {
 		t.egress[b.name] = b.groups(nodes)
 		served := t.peers.serve(b.hosts)
 		for _, group := range t.egress[b.name] {

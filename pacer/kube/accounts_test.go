@@ -157,24 +157,6 @@ func TestNodesThatServeEachOtherAreFound(t *testing.T) {
 	}
 }
 
-// makeLogin returns a PullBudget for pulls from Docker Hub with a login.
-func makeLogin(edit func(*v1alpha1.BudgetMatch)) v1alpha1.PullBudget {
-	return makeBudget("login", "docker.io", func(b *v1alpha1.PullBudget) {
-		b.Spec.Identity = v1alpha1.Credentials
-		b.Spec.Credentials = &v1alpha1.BudgetCredentials{SecretName: "hub"}
-		b.Spec.Match = &v1alpha1.BudgetMatch{}
-		edit(b.Spec.Match)
-	})
-}
-
-func secrets(names ...string) func(*corev1.Pod) {
-	return func(p *corev1.Pod) {
-		for _, n := range names {
-			p.Spec.ImagePullSecrets = append(p.Spec.ImagePullSecrets, corev1.LocalObjectReference{Name: n})
-		}
-	}
-}
-
 func inShop(m *v1alpha1.BudgetMatch) {
 	m.NamespaceSelector = &metav1.LabelSelector{MatchLabels: map[string]string{corev1.LabelMetadataName: "shop"}}
 }

@@ -30,8 +30,21 @@ type Additions struct {
 
 	// offers has what the NodePools allow, by name. One that is missing allows the labels of its template.
 	offers map[string]nodePoolOffer
-	// nodeGroups are those of cluster-autoscaler. nil: not known.
-	nodeGroups *nodegroups.Status
+	// status is that of cluster-autoscaler.
+	status AutoscalerStatus
+}
+
+// additionsOf returns additions that have no node pools and no DaemonSets yet. offers has what the NodePools allow, by name.
+func additionsOf(status AutoscalerStatus, offers map[string]nodePoolOffer) Additions {
+	return Additions{Autoscaler: status.Runs, status: status, offers: offers}
+}
+
+// autoscalerOf returns the status of cluster-autoscaler, without its namespace.
+func autoscalerOf(a Additions) AutoscalerStatus {
+	status := a.status
+	status.Runs = a.Autoscaler
+	status.Namespace = ""
+	return status
 }
 
 // ReadAdditions reads what autoscalers add to a cluster. It leaves out what does not exist or may
@@ -52,7 +65,7 @@ func ReadAdditions(ctx context.Context, c client.Reader) (Additions, error) {
 	}
 	status, err := ReadAutoscalerStatus(ctx, c)
 	a.Autoscaler = status.Runs
-	a.nodeGroups = status.parsed
+	a.status = status
 	return a, err
 }
 
@@ -123,7 +136,7 @@ func (a Additions) offerOf(template NodeTemplate) nodePoolOffer {
 // fromAutoscaler returns what cluster-autoscaler would add for pods with such constraints: more of the nodes that its
 // groups have. present is a node that the pods may use, or nil.
 func (a Additions) fromAutoscaler(c constraints, present *corev1.Node, groups []servingGroup) newNodes {
-	out := newNodes{counted: a.nodeGroups != nil}
+	out := newNodes{counted: parsedStatus(a.status) != nil}
 	var samples []*corev1.Node
 	if a.Autoscaler && !out.counted && present != nil {
 		samples = append(samples, present)
@@ -154,7 +167,7 @@ func (a Additions) growth(c constraints, present []*corev1.Node, rules *Rules, a
 	added := a.fromKarpenter(c)
 	if len(added.kinds) == 0 && len(present) > 0 {
 		var groups []servingGroup
-		if a.nodeGroups != nil && slices.ContainsFunc(a.nodeGroups.Groups, nodegroups.Group.CanGrow) {
+		if slices.ContainsFunc(a.status.groups(), nodegroups.Group.CanGrow) {
 			groups = []servingGroup{{sample: present[0]}}
 		}
 		added = a.fromAutoscaler(c, present[0], groups)
@@ -166,7 +179,7 @@ func (a Additions) growth(c constraints, present []*corev1.Node, rules *Rules, a
 func (a Additions) growthOf(added newNodes, empty bool, rules *Rules, accounts accountsFunc) *engine.Growth {
 	var growths []engine.Growth
 	for _, kind := range added.kinds {
-		egress := nodeEgress(rules.budgets, NodeTemplate{Labels: kind.fixedLabels}.ready())
+		egress := nodeEgress(rules, NodeTemplate{Labels: kind.fixedLabels}.ready())
 		growth := a.bundle(kind.template, rules, accounts).growth(egress, kind.template.Images)
 		growth.Held = kind.template.DeclaresHold()
 		growth.Announced = len(added.nodePools) > 0
@@ -177,7 +190,7 @@ func (a Additions) growthOf(added newNodes, empty bool, rules *Rules, accounts a
 		growths[0].Requested = added.requested // it is the sum over all kinds
 	}
 	growth := intake.Growth(growths, empty)
-	if growth != nil && slices.ContainsFunc(rules.budgets, func(b *budget) bool { return b.perNode }) {
+	if growth != nil && slices.ContainsFunc(budgetsIn(rules), func(b *budget) bool { return b.perNode }) {
 		growth.Egress = nil // each new node is an egress group that does not exist yet
 	}
 	return growth

@@ -103,7 +103,7 @@ func (r *Rules) judge(c Case, holdable bool) Verdict {
 	if c.Namespace == nil || !optedIn(c.Namespace) || switchedOff(c.Namespace) {
 		return Verdict{Reason: core.NotOptedIn}
 	}
-	policy := policyFor(r.policies, c.Namespace.Labels, c.Pod.Labels)
+	policy := policyFor(r, c.Namespace.Labels, c.Pod.Labels)
 	holdable = holdable && !r.OnlyPlaces(c.Pod, c.Namespace)
 	switch {
 	case policy == nil:
@@ -146,7 +146,7 @@ func (r *Rules) JudgeReplacement(c Case) (v Verdict, gated bool) {
 	if c.Namespace == nil || !optedIn(c.Namespace) || switchedOff(c.Namespace) || c.Pod.Spec.NodeName != "" || neverHeld(c.Pod) {
 		return Verdict{}, false
 	}
-	policy := policyFor(r.policies, c.Namespace.Labels, c.Pod.Labels)
+	policy := policyFor(r, c.Namespace.Labels, c.Pod.Labels)
 	if policy == nil || policy.spec.Mode != v1alpha1.Enforce || c.Deployment != nil && !r.pullsFirst(c.Deployment, c.Namespace) {
 		return Verdict{}, false
 	}
@@ -192,7 +192,7 @@ func (r *Rules) MayPass(c Case, v Verdict) bool {
 		return false
 	}
 	group := engine.Group{Namespace: c.Namespace.Name}
-	policyFor(r.policies, c.Namespace.Labels, c.Pod.Labels).spec.ApplyTo(&group, v1alpha1.PlaceablePods)
+	policyFor(r, c.Namespace.Labels, c.Pod.Labels).spec.ApplyTo(&group, v1alpha1.PlaceablePods)
 	return !engine.NeedsGate(&group)
 }
 
@@ -272,7 +272,7 @@ func hasUnknownDeadline(pod *corev1.Pod) bool {
 // OnlyPlaces reports whether a pod belongs to a program that Pace does not know, and so is never held. Admission leaves no mark on
 // such a pod, unless it gates it.
 func (r *Rules) OnlyPlaces(pod *corev1.Pod, namespace *corev1.Namespace) bool {
-	return hasUnknownDeadline(pod) && policyFor(r.policies, namespace.Labels, pod.Labels).onlyPlaces(pod)
+	return hasUnknownDeadline(pod) && policyFor(r, namespace.Labels, pod.Labels).onlyPlaces(pod)
 }
 
 // jobController manages the Jobs that no other controller does.

@@ -67,6 +67,9 @@ func ReadAutoscalerStatusIn(ctx context.Context, c client.Reader, namespace stri
 // Equal reports whether two statuses say the same about the nodes that can come.
 func (s AutoscalerStatus) Equal(other AutoscalerStatus) bool { return reflect.DeepEqual(s, other) }
 
+// parsedStatus returns the content of a status, or nil if that is not understood.
+func parsedStatus(s AutoscalerStatus) *nodegroups.Status { return s.parsed }
+
 // groups returns the node groups, if they are known.
 func (s AutoscalerStatus) groups() []nodegroups.Group {
 	if s.parsed == nil {

@@ -167,7 +167,7 @@ func TestANodeClaimIsCountedFromItsRequestUntilItsNodeHasStarted(t *testing.T) {
 			g.expect("one is being deleted", onTheirWay{Served: true, Requested: 1})
 			g.see(g.NodeClaim(start, claim))
 			g.expect("the other is launched", onTheirWay{Served: true, Coming: 3})
-			g.see(g.Node(start, makeNode("n7", withCPUs("4"), joining, withTaint(taintUnregistered))))
+			g.see(g.Node(start, makeNode("n7", withCPUs("4"), joining, withTaint("karpenter.sh/unregistered"))))
 			g.expect("its node lacks the labels", onTheirWay{Served: true, Coming: 3})
 
 			tainted := makeNode("n7", withCPUs("4"), joining, withLabel(labelCapacityType, "spot"), withTaint(taint))

@@ -136,11 +136,6 @@ func (b *budget) knowsCredentials(spec *corev1.PodSpec) bool {
 	return b.accountTemplate.Credentials && slices.Contains(spec.ImagePullSecrets, corev1.LocalObjectReference{Name: b.identity})
 }
 
-// hasPullSecrets reports whether a pod names a pull secret. Like the kubelet, it ignores entries without a name.
-func hasPullSecrets(spec *corev1.PodSpec) bool {
-	return slices.ContainsFunc(spec.ImagePullSecrets, func(ref corev1.LocalObjectReference) bool { return ref.Name != "" })
-}
-
 // egress returns the egress group of a node. It is false if the budget does not cover the node.
 func (b *budget) egress(n *corev1.Node) (group string, ok bool) {
 	switch {
@@ -194,17 +189,6 @@ func (b *budget) groups(nodes []*corev1.Node) []string {
 // coversAllNodes reports whether all nodes together draw on one account.
 func (b *budget) coversAllNodes() bool { return b.nodes == nil && !b.perNode }
 
-// nodeEgress returns the egress group of a node: that of the first budget that covers it and is not
-// for all nodes. A node belongs to one group only.
-func nodeEgress(budgets []*budget, n *corev1.Node) string {
-	for _, b := range budgets {
-		if group, ok := b.egress(n); ok && !b.coversAllNodes() {
-			return group
-		}
-	}
-	return ""
-}
-
 // budgetOnNode returns the budget that a pull to the node is charged to, with the node's egress
 // group, or nil.
 func budgetOnNode(budgets []*budget, n *corev1.Node) (*budget, string) {
@@ -247,4 +231,45 @@ func matches(s labels.Selector, set labels.Set) bool { return s == nil || s.Matc
 func resumedAt(o metav1.Object) time.Time {
 	order, _ := v1alpha1.ParseOrder(o.GetAnnotations()[v1alpha1.AnnotationResumed]) // zero if it cannot be read
 	return order.At
+}
+
+// lacksLogin reports whether the budget selects the pod, but the registry will not charge the
+// budget's credentials, as the pod has no pull secret for it. The secrets of a ServiceAccount count too:
+// admission copies them into the pod.
+func (b *budget) lacksLogin(spec *corev1.PodSpec, namespaceLabels map[string]string) bool {
+	if !b.selectsPod(spec, namespaceLabels) {
+		return false
+	}
+	anySecretFits := len(b.pullSecrets) == 0
+	if b.hasPullSecret(spec) || (anySecretFits && len(spec.ImagePullSecrets) > 0) {
+		return false
+	}
+	return slices.ContainsFunc(Pulls(spec), func(i Pull) bool { return slices.Contains(b.hosts, i.Host) })
+}
+
+// covers reports whether a pull from the host may draw on the budget, as far as the pod tells. The
+// node decides the rest.
+func (b *budget) covers(host string, spec *corev1.PodSpec, namespaceLabels map[string]string) bool {
+	if !slices.Contains(b.hosts, host) || !b.selectsPod(spec, namespaceLabels) {
+		return false
+	}
+	namespace := namespaceLabels[corev1.LabelMetadataName] // the API server puts this label on every namespace
+	if len(b.anonymousOnly.excludedBy(host, namespace, spec)) > 0 {
+		return false
+	}
+	return len(b.pullSecrets) == 0 || b.hasPullSecret(spec)
+}
+
+// selectsPod reports whether the budget is for the pod's namespace and ServiceAccount.
+func (b *budget) selectsPod(spec *corev1.PodSpec, namespaceLabels map[string]string) bool {
+	if !matches(b.namespaces, namespaceLabels) {
+		return false
+	}
+	return len(b.serviceAccounts) == 0 || slices.Contains(b.serviceAccounts, spec.ServiceAccountName)
+}
+
+func (b *budget) hasPullSecret(spec *corev1.PodSpec) bool {
+	return slices.ContainsFunc(spec.ImagePullSecrets, func(r corev1.LocalObjectReference) bool {
+		return slices.Contains(b.pullSecrets, r.Name)
+	})
 }

@@ -14,16 +14,6 @@ import (
 	"github.com/pullpace/pace/pacer/core/engine"
 )
 
-// makeDaemonSet returns DaemonSet kube-system/NAME, which runs acme/NAME:1 on every node.
-func makeDaemonSet(name string, edit ...func(*appsv1.DaemonSet)) *appsv1.DaemonSet {
-	d := &appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{Namespace: "kube-system", Name: name}}
-	d.Spec.Template.Spec.Containers = []corev1.Container{{Name: "agent", Image: "acme/" + name + ":1"}}
-	for _, e := range edit {
-		e(d)
-	}
-	return d
-}
-
 func spec(edit func(*corev1.PodSpec)) func(*appsv1.DaemonSet) {
 	return func(d *appsv1.DaemonSet) { edit(&d.Spec.Template.Spec) }
 }
@@ -34,10 +24,6 @@ func tolerating(tolerations ...corev1.Toleration) func(*appsv1.DaemonSet) {
 
 // everything tolerates any taint of any effect.
 var everything = corev1.Toleration{Operator: corev1.TolerationOpExists}
-
-func noSchedule(key string) corev1.Taint {
-	return corev1.Taint{Key: key, Effect: corev1.TaintEffectNoSchedule}
-}
 
 // TestRunsOn follows the DaemonSet controller: it makes a pod for the node, and asks whether
 // selector, affinity and taints admit it.
@@ -76,7 +62,7 @@ func TestRunsOn(t *testing.T) {
 		"not ready yet":                    {nil, tainted(noSchedule(corev1.TaintNodeNotReady)), true},
 		"without a network yet":            {nil, tainted(noSchedule(corev1.TaintNodeNetworkUnavailable)), true},
 		"held":                             {nil, tainted(noSchedule(v1alpha1.Taint)), true},
-		"not registered with Karpenter":    {nil, tainted(corev1.Taint{Key: taintUnregistered, Effect: corev1.TaintEffectNoExecute}), true},
+		"not registered with Karpenter":    {nil, tainted(corev1.Taint{Key: "karpenter.sh/unregistered", Effect: corev1.TaintEffectNoExecute}), true},
 		"waiting for a readiness rule":     {nil, tainted(noSchedule("readiness.k8s.io/network")), true},
 		"starting for cluster-autoscaler":  {nil, tainted(noSchedule("startup-taint.cluster-autoscaler.kubernetes.io/x")), true},
 		"a status for cluster-autoscaler":  {nil, tainted(noSchedule("status-taint.cluster-autoscaler.kubernetes.io/x")), false},
@@ -192,13 +178,6 @@ func TestBundleLeaks(t *testing.T) {
 			}
 		})
 	}
-}
-
-func makeNodePool(name string, template map[string]any) *unstructured.Unstructured {
-	u := &unstructured.Unstructured{Object: map[string]any{"spec": map[string]any{"template": template}}}
-	u.SetGroupVersionKind(NodePoolKind())
-	u.SetName(name)
-	return u
 }
 
 func TestNodePoolTemplate(t *testing.T) {

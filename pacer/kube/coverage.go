@@ -45,7 +45,7 @@ func (r *Rules) Coverage(workload client.Object, namespace *corev1.Namespace) (p
 		Installation: r.installation,
 	}
 	w.Annotation, _ = v1alpha1.ParsePullFirst(workload.GetAnnotations()[v1alpha1.AnnotationPullFirst])
-	if policy := policyFor(r.policies, namespace.Labels, pod.Labels); policy != nil {
+	if policy := policyFor(r, namespace.Labels, pod.Labels); policy != nil {
 		d, isDeployment := workload.(*appsv1.Deployment)
 		w.Policy = &policy.spec
 		w.PolicyName = policy.name
@@ -63,7 +63,7 @@ func (r *Rules) pullFirstPolicy(workload client.Object, namespace *corev1.Namesp
 		return nil
 	}
 	template, _ := TemplateOf(workload)
-	return policyFor(r.policies, namespace.Labels, template.Labels)
+	return policyFor(r, namespace.Labels, template.Labels)
 }
 
 // PullFirst returns the setting for the rollouts of a workload, and the mode of its policy. The mode is empty and the setting is

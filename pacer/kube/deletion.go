@@ -1,13 +1,11 @@
 package kube
 
 import (
-	"slices"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -87,25 +85,6 @@ func (r *Rules) isPartOfRollout(d Deletion) bool {
 	return policy != nil && policy.namesOperator(d.User) && UnreadySince(d.Pod).IsZero() // operators also delete pods to repair them
 }
 
-// Serves reports whether a pod is Ready or was so when its hold began, and nobody has begun to remove it. It needs the whole status,
-// which caches do not keep.
-func Serves(pod *corev1.Pod) bool {
-	isTrue := func(kind corev1.PodConditionType) bool {
-		return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool { return c.Type == kind && c.Status == corev1.ConditionTrue })
-	}
-	return pod.DeletionTimestamp == nil && !Finished(pod) && (isTrue(corev1.PodReady) || gate.Kept(pod)) && !isTrue(corev1.DisruptionTarget)
-}
-
-// UnreadySince returns since when a pod is not Ready, or zero.
-func UnreadySince(pod *corev1.Pod) time.Time {
-	for _, c := range pod.Status.Conditions {
-		if c.Type == corev1.PodReady && c.Status != corev1.ConditionTrue {
-			return c.LastTransitionTime.Time
-		}
-	}
-	return time.Time{}
-}
-
 // ReplacementOf returns the pod that follows a deleted one. It returns false for all deletions that are never held: only the
 // workload's own controller or operator is held, when it deletes a Ready or kept pod in a rollout, and pullFirst is on for the workload.
 func (r *Rules) ReplacementOf(d Deletion) (Replacement, bool) {
@@ -155,19 +134,6 @@ func (r *Rules) NextPod(workload client.Object, namespace *corev1.Namespace, sib
 		Waves:    engine.NeedsGate(&group),
 	}
 	return next, next.When != v1alpha1.PullFirstNever
-}
-
-func fitsNode(spec *corev1.PodSpec, node *corev1.Node) bool {
-	c, target := podConstraints(spec)
-	named := []string{"", node.Name}
-	return slices.Contains(named, spec.NodeName) && slices.Contains(named, string(target)) && c.fits(node)
-}
-
-// selectsNode reports whether the selectors of a pod match a node, whatever its taints and its capacity. A DaemonSet leaves its pod on
-// such a node, and replaces it once a taint such as that of a reboot has gone.
-func selectsNode(spec *corev1.PodSpec, node *corev1.Node) bool {
-	matches, err := nodeaffinity.NewRequiredNodeAffinity(spec.NodeSelector, spec.Affinity).Match(node)
-	return err == nil && matches
 }
 
 // replacedAtOnce returns how many pods a Deployment deletes together with this one. It is 0 if none of them is replaced, as in a

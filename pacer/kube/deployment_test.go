@@ -13,21 +13,8 @@ import (
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/pacer/intake"
 )
-
-// imposedOn returns a Deployment of 4 pods with changed fields. Its newest template is that of
-// revision 2, and it last progressed at start.
-func imposedOn(edit ...func(*appsv1.Deployment)) *appsv1.Deployment {
-	return makeDeployment(4, false, append([]func(*appsv1.Deployment){func(d *appsv1.Deployment) {
-		d.Spec.Strategy = appsv1.DeploymentStrategy{Type: appsv1.RollingUpdateDeploymentStrategyType, RollingUpdate: &appsv1.RollingUpdateDeployment{
-			MaxUnavailable: new(intstr.FromString("25%")), MaxSurge: new(intstr.FromString("25%"))}}
-		d.Spec.ProgressDeadlineSeconds = new(int32(600))
-		d.Spec.Template.Spec.Containers = makePod("b", 0).Spec.Containers
-		d.Annotations = map[string]string{revisionAnnotation: "2"}
-		d.Status.Conditions[0].LastUpdateTime = metav1.NewTime(start)
-		gate.Impose(d, true, nil)
-	}}, edit...)...)
-}
 
 // asked is the deadline that the leader asked for before.
 func asked(over gate.Over, deadline int32) func(*appsv1.Deployment) {
@@ -124,7 +111,7 @@ func TestARestartInAHoldKeepsWhatServes(t *testing.T) {
 	rs.Spec.Template.Spec.Containers = makePod("b", 0).Spec.Containers
 	rs.CreationTimestamp = metav1.NewTime(start.Add(time.Hour))
 	tr.ReplicaSet(rs)
-	for after, want := range map[time.Duration]gate.Over{0: "", quietTime - 1: "", quietTime: gate.OverAll} {
+	for after, want := range map[time.Duration]gate.Over{0: "", intake.RolloutQuietTime - 1: "", intake.RolloutQuietTime: gate.OverAll} {
 		if got, _ := tr.Altered()[0].Next(start.Add(time.Hour + after)); got != want {
 			t.Errorf("%v after the restart %q is over, want %q", after, got, want)
 		}

@@ -10,36 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/core/engine"
-	"github.com/pullpace/pace/pacer/gate"
 )
-
-// Draining reports whether somebody has closed a node in order to move its pods. After any other eviction, the replacement may
-// return to the same node.
-func Draining(n *corev1.Node) bool {
-	return n.Spec.Unschedulable || n.DeletionTimestamp != nil || hasTaint(n, "karpenter.sh/disrupted", "ToBeDeletedByClusterAutoscaler")
-}
-
-// reclaimed reports whether the machine of a node is about to stop, whatever happens to its pods. The taints are those of Kubernetes,
-// GKE and the AWS Node Termination Handler, and the conditions are those of AKS.
-func reclaimed(n *corev1.Node) bool {
-	return hasCondition(n, "VMEventScheduled") || hasCondition(n, "PreemptScheduled") || hasTaint(n,
-		corev1.TaintNodeOutOfService, "node.cloudprovider.kubernetes.io/shutdown", "cloud.google.com/impending-node-termination",
-		"aws-node-termination-handler/spot-itn", "aws-node-termination-handler/scheduled-maintenance",
-		"aws-node-termination-handler/asg-lifecycle-termination")
-}
-
-func hasTaint(n *corev1.Node, keys ...string) bool {
-	return slices.ContainsFunc(n.Spec.Taints, func(t corev1.Taint) bool { return slices.Contains(keys, t.Key) })
-}
-
-// DrainMayWait reports whether a node is being drained, and would keep its pods running during a hold.
-func DrainMayWait(n *corev1.Node) bool { return Draining(n) && EvictionMayWait(n) }
-
-// EvictionMayWait reports whether a node would keep its pods running during a hold, and nobody has exempted it.
-func EvictionMayWait(n *corev1.Node) bool {
-	return !notReady(n) && !reclaimed(n) && !neverPullsFirst(n.Annotations)
-}
 
 // DrainTerms is what a policy says about the eviction of a pod.
 type DrainTerms struct {
@@ -91,16 +62,11 @@ func (r *Rules) policyForEviction(pod *corev1.Pod, namespace *corev1.Namespace, 
 	if neverHeld(pod) || declaresGang(annotations) || neverPullsFirst(annotations) {
 		return nil
 	}
-	policy := policyFor(r.policies, namespace.Labels, pod.Labels)
+	policy := policyFor(r, namespace.Labels, pod.Labels)
 	if policy == nil || policy.spec.Mode != v1alpha1.Enforce {
 		return nil
 	}
 	return policy
-}
-
-func neverPullsFirst(annotations map[string]string) bool {
-	own, _ := v1alpha1.ParsePullFirst(annotations[v1alpha1.AnnotationPullFirst])
-	return own == v1alpha1.PullFirstNever
 }
 
 // isReplacedElsewhere reports whether the owner of a pod answers its eviction with a like pod on another node.
@@ -125,24 +91,4 @@ func ReturnsFromNewestTemplate(workload client.Object, set *appsv1.ReplicaSet, p
 		return set != nil && (SameTemplate(w, &set.Spec.Template) || set.Status.Replicas > ptr.Deref(set.Spec.Replicas, 1))
 	}
 	return false
-}
-
-// MovedSpec returns the spec of the pod that replaces an evicted one. It shares memory with the pod.
-func MovedSpec(p *corev1.Pod) *corev1.PodSpec {
-	spec := p.Spec
-	spec.NodeName = ""
-	spec.Affinity = gate.Affinity(p)
-	spec.EphemeralContainers = nil
-	return &spec
-}
-
-// StaysInZone reports whether the replacement of a pod may be unable to run in another zone, or would change the spread over zones.
-func StaysInZone(p *corev1.Pod) bool {
-	return isTiedToZone(p) || slices.ContainsFunc(separatedPodsOf(p).separations(), func(rule engine.Separation) bool { return rule.Zones })
-}
-
-// isTiedToZone reports whether a volume claim or pod affinity may keep a pod from other zones.
-func isTiedToZone(p *corev1.Pod) bool {
-	followsPods := p.Spec.Affinity != nil && p.Spec.Affinity.PodAffinity != nil && len(p.Spec.Affinity.PodAffinity.RequiredDuringSchedulingIgnoredDuringExecution) > 0
-	return followsPods || slices.ContainsFunc(p.Spec.Volumes, limitsNodes)
 }

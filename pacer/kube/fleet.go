@@ -171,7 +171,11 @@ func (f *Fleet) replace(id core.PodID, next startedPod) {
 		f.count(last, -1)
 		f.count(next, 1)
 	}
-	note(f.pods, id, next, next.node != "")
+	if next.node == "" {
+		delete(f.pods, id)
+	} else {
+		f.pods[id] = next
+	}
 	if last.running != nil {
 		f.caps.PodGone(last.running.Unpack())
 	}

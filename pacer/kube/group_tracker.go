@@ -122,9 +122,9 @@ func (t *groupTracker) groupOf(p *trackedPod, spec *corev1.PodSpec) (g, identity
 	if policy != nil {
 		policy.spec.ApplyTo(&g, groupKindOf(p, ns))
 		if g.Follow != nil {
-			g.Follow = spreadRulesOf(p.object(), spec.Affinity, ns.labels).followWishes(g.Follow, p.object())
+			g.Follow = followWishes(spreadRulesOf(p.object(), spec.Affinity, ns.labels), g.Follow, p.object())
 		}
-		if g.Follow != nil && willBeProtected(policy, p.object()) {
+		if g.Follow != nil && willBeProtected(policy.settings(), p.object()) {
 			g.Follow.Lasting = true
 		}
 	}
@@ -232,7 +232,7 @@ func (t *groupTracker) announcePod(p *trackedPod, target core.NodeID) {
 		ID: p.id, Group: p.group, Phase: podPhase(p.object()), Created: p.object().CreationTimestamp.Time,
 		Node: cmp.Or(core.NodeID(p.object().Spec.NodeName), target), ReleasedAt: cmp.Or(gate.ReleasedAt(p.object()), p.stepReleasedAt),
 		Placed: gate.Packed(p.object()), Moved: !gate.MovingSince(p.object()).IsZero(), Terminating: p.object().DeletionTimestamp != nil,
-		Protected: protectionUnder(t.policies.podPolicy(p.object()), p.object()) != "",
+		Protected: protectionUnder(t.policies.podPolicy(p.object()).settings(), p.object()) != "",
 	}
 	note(t.groups.byID[p.group].held, p.id, p, next.Phase == engine.PodGated)
 	note(t.groups.byID[p.group].marked, p.id, true, next.Phase == engine.PodGated && gate.RequestsNode(p.object()))

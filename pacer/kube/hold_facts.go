@@ -126,7 +126,7 @@ func (t *Tracker) OptedIn(namespace string) bool { return t.pods.namespace(names
 // Policies returns the names of the PacePolicies, the oldest first.
 func (t *Tracker) Policies() []string {
 	var names []string
-	for _, p := range t.policies.rules.policies {
+	for _, p := range policiesIn(t.policies.rules) {
 		names = append(names, p.name)
 	}
 	return names
@@ -140,14 +140,14 @@ func (t *Tracker) Overlapped() map[string]string {
 	out := map[string]string{}
 	for p, ns := range t.onePodPerGroup {
 		first := t.policies.podPolicy(p.object())
-		for i, other := range t.policies.rules.policies {
-			if other != first && ns.paced && policyFor(t.policies.rules.policies[i:i+1], ns.labels, p.object().Labels) != nil {
+		for _, other := range policiesIn(t.policies.rules) {
+			if other != first && ns.paced && other.selects(ns.labels, p.object().Labels) {
 				overlap[pair{other, first}] = true
 			}
 		}
 	}
-	for i, p := range t.policies.rules.policies {
-		for _, older := range t.policies.rules.policies[:i] {
+	for i, p := range policiesIn(t.policies.rules) {
+		for _, older := range policiesIn(t.policies.rules)[:i] {
 			if overlap[pair{p, older}] || older.includes(p) {
 				out[p.name] = older.name
 				break
@@ -191,7 +191,7 @@ func (t *Tracker) WatchedBy(id core.PodID) string {
 // Shadows returns the names of the policies in Shadow mode.
 func (t *Tracker) Shadows() []string {
 	var names []string
-	for _, p := range t.policies.rules.policies {
+	for _, p := range policiesIn(t.policies.rules) {
 		if p.spec.Mode == v1alpha1.Shadow {
 			names = append(names, p.name)
 		}
@@ -320,5 +320,5 @@ func (t *Tracker) NewestSlipped(policy string) []string {
 
 // Protection is [Protection] under the policy that applies to a pod.
 func (t *Tracker) Protection(p *corev1.Pod) string {
-	return protectionUnder(t.policies.podPolicy(p), p)
+	return protectionUnder(t.policies.podPolicy(p).settings(), p)
 }

@@ -64,7 +64,7 @@ func TestWhichJobsHavePodsHeld(t *testing.T) {
 	}{
 		"with a deadline":                  {makeJob(), true},
 		"of a CronJob":                     {makeJob(ownedBy("CronJob")), true},
-		"of the controller of Jobs":        {makeJob(managedBy(jobController)), true},
+		"of the controller of Jobs":        {makeJob(managedBy("kubernetes.io/job-controller")), true},
 		"whose deadline others may set":    {makeJob(ownedBy("JobSet")), false},
 		"of another controller":            {makeJob(managedBy("example.com/multikueue")), false},
 		"of Kueue":                         {makeJob(ofKueue), false},

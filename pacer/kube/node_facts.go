@@ -44,7 +44,7 @@ func (t *Tracker) AutoscalerAccounts() []types.NamespacedName {
 // PausesDisruption reports whether a policy lets Karpenter replace only as many nodes as the limits
 // pay for.
 func (t *Tracker) PausesDisruption() bool {
-	return slices.ContainsFunc(t.policies.rules.policies, func(p *policy) bool { return p.spec.PausesDisruption() })
+	return slices.ContainsFunc(policiesIn(t.policies.rules), func(p *policy) bool { return p.spec.PausesDisruption() })
 }
 
 // NodeRelease is a node to release, and why.

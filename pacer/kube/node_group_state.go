@@ -62,10 +62,10 @@ func (s *nodeGroupState) forgetNode(n *trackedNode) {
 
 // behind returns how many more nodes cluster-autoscaler has seen than we have.
 func (s *nodeGroupState) behind() int {
-	if s.status.parsed == nil {
+	if parsedStatus(s.status) == nil {
 		return 0
 	}
-	return max(0, s.status.parsed.Nodes-len(s.nodes.byID))
+	return max(0, parsedStatus(s.status).Nodes-len(s.nodes.byID))
 }
 
 func (s *nodeGroupState) forgetUnseen() {

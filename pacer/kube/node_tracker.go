@@ -54,7 +54,7 @@ func (t *nodeTracker) updateNode(now time.Time, n *corev1.Node) {
 		t.capacity.invalidateGroups()
 	}
 	t.nodes.imageCaps.Node(n)
-	next := engineNode(n, nodeEgress(t.policies.rules.budgets, n), &t.nodes.imageCaps)
+	next := engineNode(n, nodeEgress(t.policies.rules, n), &t.nodes.imageCaps)
 	if !slices.Equal(next.Images, known.announced.Images) {
 		t.nodes.noteImageSizes(n)
 	}
@@ -315,7 +315,7 @@ func (t *nodeTracker) updateClaim(id core.NodeID) {
 	}
 	c.future = c.template.ready()
 	c.future.Name = string(id)
-	coming := engine.Node{ID: id, Coming: true, Zone: c.future.Labels[corev1.LabelTopologyZone], Egress: nodeEgress(t.policies.rules.budgets, c.future)}
+	coming := engine.Node{ID: id, Coming: true, Zone: c.future.Labels[corev1.LabelTopologyZone], Egress: nodeEgress(t.policies.rules, c.future)}
 	if update(&c.announcedNode, coming) {
 		t.events.emit(engine.Event{Node: &coming})
 	}

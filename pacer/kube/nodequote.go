@@ -202,7 +202,7 @@ func (q *nodesQuoting) askAboutNodes() {
 	}
 	ask.World.Events = slices.Grow(ask.World.Events, events)
 	q.pricing.applyPolicy(q.nodes.Rules.nodePolicy(), v1alpha1.NewNodes)
-	node := engine.Node{Egress: nodeEgress(q.nodes.Rules.budgets, q.node)}
+	node := engine.Node{Egress: nodeEgress(q.nodes.Rules, q.node)}
 	for i, image := range q.bundle.Images {
 		if image.Account == "" || isNodeAccount(image.Account) {
 			continue

@@ -2,7 +2,6 @@ package kube
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strings"
 
@@ -120,12 +119,6 @@ func revisionOf(p *corev1.Pod) string {
 	return cmp.Or(p.Labels[appsv1.DefaultDeploymentUniqueLabelKey], p.Labels[rollouts.PodHashLabel], p.Labels[appsv1.ControllerRevisionHashLabelKey])
 }
 
-func sortedOwners[V any](owners map[Owner]V) []Owner {
-	return slices.SortedFunc(maps.Keys(owners), func(a, b Owner) int {
-		return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Name, b.Name))
-	})
-}
-
 // OwnerOfStep returns the Rollout of a step.
 func OwnerOfStep(s rollouts.Step) Owner {
 	return Owner{Kind: rollouts.Kind, Namespace: s.Namespace, Name: s.Rollout}
@@ -149,4 +142,18 @@ func Moves(p *corev1.Pod) bool {
 	owner := metav1.GetControllerOf(p)
 	eachNode := owner != nil && owner.Kind == daemonKind
 	return !static && !eachNode && !OnlyPulls(p) && !Finished(p)
+}
+
+// ofCI reports whether pods of such an owner run CI jobs. Pods without an owner do: GitLab Runner
+// and Jenkins make such pods.
+func ofCI(owner *metav1.OwnerReference) bool {
+	if owner == nil {
+		return true
+	}
+	group, _, _ := strings.Cut(owner.APIVersion, "/")
+	return slices.Contains([]string{
+		"actions.github.com/EphemeralRunner", // of GitHub's actions-runner-controller
+		"actions.summerwind.dev/Runner",      // of the same before runner scale sets
+		"tekton.dev/TaskRun", "argoproj.io/Workflow",
+	}, group+"/"+owner.Kind)
 }

@@ -147,3 +147,16 @@ func spareOf(n *corev1.Node, left engine.Spare) engine.Spare {
 	}
 	return spare
 }
+
+func fitsNode(spec *corev1.PodSpec, node *corev1.Node) bool {
+	c, target := podConstraints(spec)
+	named := []string{"", node.Name}
+	return slices.Contains(named, spec.NodeName) && slices.Contains(named, string(target)) && c.fits(node)
+}
+
+// selectsNode reports whether the selectors of a pod match a node, whatever its taints and its capacity. A DaemonSet leaves its pod on
+// such a node, and replaces it once a taint such as that of a reboot has gone.
+func selectsNode(spec *corev1.PodSpec, node *corev1.Node) bool {
+	matches, err := nodeaffinity.NewRequiredNodeAffinity(spec.NodeSelector, spec.Affinity).Match(node)
+	return err == nil && matches
+}

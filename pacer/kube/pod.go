@@ -3,6 +3,7 @@ package kube
 import (
 	"slices"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -31,7 +32,7 @@ func OnlyPulls(p *corev1.Pod) bool {
 // PullsFirst reports whether a pod pulls the images for the replacement of the pod that owns it.
 func PullsFirst(p *corev1.Pod) bool {
 	owner := metav1.GetControllerOfNoCopy(p)
-	return owner != nil && owner.Kind == podKind && p.Labels[v1alpha1.LabelPullsFirst] != ""
+	return owner != nil && owner.Kind == "Pod" && p.Labels[v1alpha1.LabelPullsFirst] != ""
 }
 
 // Finished reports whether a pod has ended.
@@ -144,4 +145,32 @@ func (o *releaseOrder) add(atOnce bool) bool {
 	more := !o.given || atOnce && !o.atOnce
 	o.given, o.atOnce = true, o.atOnce || atOnce
 	return more
+}
+
+func runsToCompletion(p *corev1.Pod) bool {
+	return p.Spec.RestartPolicy == corev1.RestartPolicyNever || p.Spec.RestartPolicy == corev1.RestartPolicyOnFailure
+}
+
+// Serves reports whether a pod is Ready or was so when its hold began, and nobody has begun to remove it. It needs the whole status,
+// which caches do not keep.
+func Serves(pod *corev1.Pod) bool {
+	isTrue := func(kind corev1.PodConditionType) bool {
+		return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool { return c.Type == kind && c.Status == corev1.ConditionTrue })
+	}
+	return pod.DeletionTimestamp == nil && !Finished(pod) && (isTrue(corev1.PodReady) || gate.Kept(pod)) && !isTrue(corev1.DisruptionTarget)
+}
+
+// UnreadySince returns since when a pod is not Ready, or zero.
+func UnreadySince(pod *corev1.Pod) time.Time {
+	for _, c := range pod.Status.Conditions {
+		if c.Type == corev1.PodReady && c.Status != corev1.ConditionTrue {
+			return c.LastTransitionTime.Time
+		}
+	}
+	return time.Time{}
+}
+
+// hasPullSecrets reports whether a pod names a pull secret. Like the kubelet, it ignores entries without a name.
+func hasPullSecrets(spec *corev1.PodSpec) bool {
+	return slices.ContainsFunc(spec.ImagePullSecrets, func(ref corev1.LocalObjectReference) bool { return ref.Name != "" })
 }

@@ -18,7 +18,7 @@ type policyState struct {
 
 // podPolicy returns the policy that applies to a pod, or nil.
 func (s *policyState) podPolicy(p *corev1.Pod) *policy {
-	return policyFor(s.rules.policies, s.pods.namespace(p.Namespace).labels, p.Labels)
+	return policyFor(s.rules, s.pods.namespace(p.Namespace).labels, p.Labels)
 }
 
 // groupPolicy returns the policy that applies to a group, or nil. All its pods have the same one.

@@ -54,7 +54,7 @@ func (t *poolTracker) refitPools(id core.NodeID, n *corev1.Node) {
 		closed := access == engine.NodeClosed
 		discouraged := fits && p.constraints.discourages(n)
 		// A node outside the pool can show that its node group does not serve the pool.
-		p.stale = p.stale || fits || p.nodes[id] || t.nodeGroups.status.parsed != nil
+		p.stale = p.stale || fits || p.nodes[id] || parsedStatus(t.nodeGroups.status) != nil
 		if fits == p.nodes[id] && discouraged == p.discouraged[id] && closed == p.closed[id] {
 			continue
 		}
@@ -167,7 +167,7 @@ func (t *poolTracker) updateGrowth(p *trackedPool) bool {
 // where every group has a node of its own to show.
 func (t *poolTracker) anyNodeIfNeeded(p *trackedPool, groups []servingGroup) *corev1.Node {
 	status := t.nodeGroups.status
-	groupsUnknown := status.Runs && status.parsed == nil
+	groupsUnknown := status.Runs && parsedStatus(status) == nil
 	if groupsUnknown || slices.ContainsFunc(groups, func(g servingGroup) bool { return g.sample == nil }) {
 		return firstIn(p.nodes, t.nodes.byID)
 	}

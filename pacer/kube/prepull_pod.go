@@ -59,7 +59,7 @@ func pullStandIn(kept *corev1.Pod, next *corev1.PodSpec, mark v1alpha1.DeletionM
 	// cluster-autoscaler would look for another node for it, find none, and never remove this one.
 	pod.Annotations["cluster-autoscaler.kubernetes.io/daemonset-pod"] = "true"
 	// The garbage collector removes it with the kept pod, even if Pace is gone by then.
-	pod.OwnerReferences = []metav1.OwnerReference{{APIVersion: "v1", Kind: podKind, Name: kept.Name, UID: kept.UID, Controller: new(true)}}
+	pod.OwnerReferences = []metav1.OwnerReference{{APIVersion: "v1", Kind: "Pod", Name: kept.Name, UID: kept.UID, Controller: new(true)}}
 	pod.Spec.SchedulingGates = []corev1.PodSchedulingGate{{Name: v1alpha1.Gate}}
 	gate.MarkHeld(pod, until)
 	return pod

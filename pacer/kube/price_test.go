@@ -13,21 +13,11 @@ import (
 	"github.com/pullpace/pace/pacer/core/plan"
 )
 
-func lists(images ...string) func(*corev1.Node) {
-	return func(n *corev1.Node) {
-		for _, image := range images {
-			n.Status.Images = append(n.Status.Images, corev1.ContainerImage{Names: []string{image}})
-		}
-	}
-}
-
 func fifty(n *corev1.Node) {
 	for i := range ListedImages {
 		lists(fmt.Sprintf("ghcr.io/a/%d:1", i))(n)
 	}
 }
-
-func crio(n *corev1.Node) { n.Status.NodeInfo.ContainerRuntimeVersion = "cri-o://1.34" }
 
 func makeTemplate(edit ...func(*corev1.PodTemplateSpec)) *corev1.PodTemplateSpec {
 	t := &corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{"app": "web"}}}

@@ -6,6 +6,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 )
 
@@ -33,7 +34,7 @@ const defaultContainer = "kubectl.kubernetes.io/default-container"
 func Protection(p *corev1.Pod) string { return protectionUnder(nil, p) }
 
 // protectionUnder is [Protection] under a policy, which may be nil.
-func protectionUnder(policy *policy, p *corev1.Pod) string {
+func protectionUnder(policy *v1alpha1.PacePolicySpec, p *corev1.Pod) string {
 	if protection := ProtectionFromDrain(p); protection != "" {
 		return protection
 	}
@@ -56,7 +57,7 @@ func ProtectionFromDrain(p *corev1.Pod) string {
 }
 
 // willBeProtected reports whether a pod is protected once it runs.
-func willBeProtected(policy *policy, p *corev1.Pod) bool {
+func willBeProtected(policy *v1alpha1.PacePolicySpec, p *corev1.Pod) bool {
 	return protectingAnnotation(p.Annotations) != "" || wasRestored(p) || protectingVolume(policy, p) != ""
 }
 
@@ -143,7 +144,7 @@ func protectingAnnotation(annotations map[string]string) string {
 }
 
 // protectingVolume returns the name of a local volume that may hold data which nobody has declared expendable, or nothing.
-func protectingVolume(policy *policy, p *corev1.Pod) string {
+func protectingVolume(policy *v1alpha1.PacePolicySpec, p *corev1.Pod) string {
 	if _, evict := p.Annotations[deschedulerEvict]; evict || p.Annotations[autoscalerSafeToEvict] == "true" {
 		return ""
 	}
@@ -152,7 +153,7 @@ func protectingVolume(policy *policy, p *corev1.Pod) string {
 		case !isLocal(v):
 		case slices.Contains(strings.Split(p.Annotations[autoscalerSafeToEvictVolumes], ","), v.Name):
 		case v.HostPath != nil && isOnlyRead(p, v.Name):
-		case v.EmptyDir != nil && (belongsToMesh(p, v.Name) || (policy != nil && policy.spec.EvictsWithEmptyDir())):
+		case v.EmptyDir != nil && (belongsToMesh(p, v.Name) || (policy != nil && policy.EvictsWithEmptyDir())):
 		default:
 			return v.Name
 		}

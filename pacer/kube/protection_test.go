@@ -98,7 +98,7 @@ func TestVolumesThatHoldNothingOfTheOwnersDoNotProtect(t *testing.T) {
 		if _, err := NewTrimmer().Pod(p); err != nil {
 			t.Fatal(err)
 		}
-		if got := protectionUnder(tc.policy, p); (got != "") != tc.protected {
+		if got := protectionUnder(tc.policy.settings(), p); (got != "") != tc.protected {
 			t.Errorf("%s: protected by %q, want protection: %t", name, got, tc.protected)
 		}
 	}

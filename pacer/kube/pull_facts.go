@@ -28,7 +28,7 @@ func (t *Tracker) BudgetsOf(namespace string, spec *corev1.PodSpec) []string {
 // the pull secret for it, sorted.
 func (t *Tracker) Anonymous(budget string) []Owner {
 	owners := map[Owner]bool{}
-	for _, b := range t.policies.rules.budgets {
+	for _, b := range budgetsIn(t.policies.rules) {
 		if b.name != budget || !b.hasLoginForSome() {
 			continue
 		}
@@ -39,20 +39,6 @@ func (t *Tracker) Anonymous(budget string) []Owner {
 		}
 	}
 	return sortedOwners(owners)
-}
-
-// lacksLogin reports whether the budget selects the pod, but the registry will not charge the
-// budget's credentials, as the pod has no pull secret for it. The secrets of a ServiceAccount count too:
-// admission copies them into the pod.
-func (b *budget) lacksLogin(spec *corev1.PodSpec, namespaceLabels map[string]string) bool {
-	if !b.selectsPod(spec, namespaceLabels) {
-		return false
-	}
-	anySecretFits := len(b.pullSecrets) == 0
-	if b.hasPullSecret(spec) || (anySecretFits && len(spec.ImagePullSecrets) > 0) {
-		return false
-	}
-	return slices.ContainsFunc(Pulls(spec), func(i Pull) bool { return slices.Contains(b.hosts, i.Host) })
 }
 
 // FailingPulls returns the pulls that fail now, in the order of pods and containers.
@@ -210,7 +196,7 @@ func (t *Tracker) FoundInUse() sets.Set[string] {
 		}
 	}
 	names := sets.New[string]()
-	for _, b := range t.policies.rules.budgets {
+	for _, b := range budgetsIn(t.policies.rules) {
 		if b.found && (used.Has(b.name) || (len(b.pullSecrets) == 0 && hosts.HasAny(b.hosts...))) {
 			names.Insert(b.name)
 		}

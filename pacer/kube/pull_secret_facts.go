@@ -67,11 +67,11 @@ func takeTurns(secrets []string) {
 // UnpacedPullSecrets returns the pull secrets that keep pods of opted-in namespaces out of an anonymous-only
 // PullBudget, if no other PullBudget paces their pulls from Docker Hub. They are sorted, as "namespace/name".
 func (t *Tracker) UnpacedPullSecrets(name string) []string {
-	i := slices.IndexFunc(t.policies.rules.budgets, func(b *budget) bool { return b.name == name })
+	i := slices.IndexFunc(budgetsIn(t.policies.rules), func(b *budget) bool { return b.name == name })
 	if i < 0 {
 		return nil
 	}
-	only := t.policies.rules.budgets[i].anonymousOnly
+	only := budgetsIn(t.policies.rules)[i].anonymousOnly
 	secrets := sets.New[string]()
 	for p, ns := range t.onePodPerGroup {
 		spec := &p.object().Spec

@@ -375,7 +375,7 @@ func (q *quoting) askAboutPods(nodes []*fleetNode) {
 	q.question.Pods = min(in.Replicas, maxAsked)
 	group.Size = podTakes(&corev1.Pod{Spec: *spec}).Size
 	// The caller has already restricted the policy's placement to what the pods allow: see [Rules.Terms].
-	q.applyPolicy(policyFor(in.Rules.policies, in.namespaceLabels(), in.Template.Labels), v1alpha1.UnplaceablePods)
+	q.applyPolicy(policyFor(in.Rules, in.namespaceLabels(), in.Template.Labels), v1alpha1.UnplaceablePods)
 	if in.Turning && !in.EachNode {
 		group.Follow = in.Follow
 	}
@@ -383,7 +383,7 @@ func (q *quoting) askAboutPods(nodes []*fleetNode) {
 	for _, n := range nodes {
 		objects = append(objects, n.object)
 	}
-	for _, b := range in.Rules.budgets {
+	for _, b := range budgetsIn(in.Rules) {
 		q.groups[b.name] = b.groups(objects)
 	}
 	for _, pull := range Pulls(spec) {
@@ -403,7 +403,7 @@ func (q *quoting) askAboutPods(nodes []*fleetNode) {
 	left := make([]engine.Spare, 0, len(nodes))
 	q.question.World.Events = slices.Grow(q.question.World.Events, 2*len(nodes)+1)
 	for _, n := range nodes {
-		node := engine.Node{ID: core.NodeID(n.object.Name), Egress: nodeEgress(in.Rules.budgets, n.object), Zone: n.object.Labels[corev1.LabelTopologyZone],
+		node := engine.Node{ID: core.NodeID(n.object.Name), Egress: nodeEgress(in.Rules, n.object), Zone: n.object.Labels[corev1.LabelTopologyZone],
 			Truncated: n.truncated, AlwaysCosts: runsCRIO(n.object)}
 		for _, use := range group.Images {
 			if n.has(use.Image) {

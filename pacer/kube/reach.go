@@ -28,6 +28,6 @@ func (r *Rules) EnforcedBy(namespace *corev1.Namespace) []string {
 
 // Enforces reports whether a policy in Enforce mode applies to the pods of a namespace that have these labels.
 func (r *Rules) Enforces(namespace *corev1.Namespace, podLabels map[string]string) bool {
-	p := policyFor(r.policies, namespace.Labels, podLabels)
+	p := policyFor(r, namespace.Labels, podLabels)
 	return optedIn(namespace) && !switchedOff(namespace) && p != nil && p.spec.Mode == v1alpha1.Enforce
 }

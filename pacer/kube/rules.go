@@ -7,11 +7,8 @@ import (
 	"reflect"
 	"slices"
 	"strings"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
@@ -96,85 +93,6 @@ func (e *InvalidError) Error() string { return fmt.Sprintf("reading %s %q: %v", 
 // Unwrap returns the cause.
 func (e *InvalidError) Unwrap() error { return e.Err }
 
-// policy is a PacePolicy, ready for matching.
-type policy struct {
-	name    string
-	created time.Time
-	// namespaces and pods select the pods that it applies to. nil: all.
-	namespaces, pods labels.Selector
-	spec             v1alpha1.PacePolicySpec // with defaults
-}
-
-func newPolicy(p *v1alpha1.PacePolicy) (*policy, error) {
-	if err := p.Spec.Validate().ToAggregate(); err != nil {
-		return nil, err
-	}
-	out := &policy{name: p.Name, created: p.CreationTimestamp.Time, spec: *p.Spec.InEffect()}
-	var err error
-	if out.namespaces, err = selector(p.Spec.NamespaceSelector); err != nil {
-		return nil, err
-	}
-	out.pods, err = selector(p.Spec.PodSelector)
-	return out, err
-}
-
-// policyFor returns the oldest policy that selects the pod, or nil.
-func policyFor(policies []*policy, namespaceLabels, podLabels map[string]string) *policy {
-	for _, p := range policies {
-		if matches(p.namespaces, namespaceLabels) && matches(p.pods, podLabels) {
-			return p
-		}
-	}
-	return nil
-}
-
-// includes reports whether a policy selects all that another one selects, as far as the selectors
-// alone tell.
-func (p *policy) includes(other *policy) bool {
-	return selectsAllOf(p.namespaces, other.namespaces) && selectsAllOf(p.pods, other.pods)
-}
-
-// selectsAllOf reports whether a selects everything, or the same as b.
-func selectsAllOf(a, b labels.Selector) bool { return a == nil || b != nil && a.String() == b.String() }
-
-// classOf returns the class of a pod. A pod that only pulls images has the class of pre-pulls.
-// Otherwise the policy's class for its PriorityClass counts, then ci for a pod of CI, then the
-// policy's default. Without a policy it is rollout.
-func (p *policy) classOf(pod *corev1.Pod) core.Class {
-	if OnlyPulls(pod) {
-		return core.ClassBatch
-	}
-	if p == nil {
-		return core.ClassRollout
-	}
-	if ofCI(metav1.GetControllerOf(pod)) && !p.spec.Maps(pod.Spec.PriorityClassName) {
-		return core.ClassCI
-	}
-	return p.spec.ClassOf(pod.Spec.PriorityClassName)
-}
-
-// ofCI reports whether pods of such an owner run CI jobs. Pods without an owner do: GitLab Runner
-// and Jenkins make such pods.
-func ofCI(owner *metav1.OwnerReference) bool {
-	if owner == nil {
-		return true
-	}
-	group, _, _ := strings.Cut(owner.APIVersion, "/")
-	return slices.Contains([]string{
-		"actions.github.com/EphemeralRunner", // of GitHub's actions-runner-controller
-		"actions.summerwind.dev/Runner",      // of the same before runner scale sets
-		"tekton.dev/TaskRun", "argoproj.io/Workflow",
-	}, group+"/"+owner.Kind)
-}
-
-// abortsBadImages reports whether a Rollout is aborted if one of its images cannot be pulled.
-func (p *policy) abortsBadImages() bool {
-	if p == nil || p.spec.Mode != v1alpha1.Enforce {
-		return false
-	}
-	return p.spec.Rollouts != nil && p.spec.Rollouts.AbortBadImage
-}
-
 // budgetsFor returns the budgets that a pull from the host may draw on, in order of preference. The
 // list ends at the first one that covers all nodes.
 func (r *Rules) budgetsFor(host string, spec *corev1.PodSpec, namespaceLabels map[string]string) []*budget {
@@ -194,33 +112,6 @@ func (r *Rules) budgetsFor(host string, spec *corev1.PodSpec, namespaceLabels ma
 // hasBudgetFor reports whether any budget is for a registry, whichever pods it selects.
 func (r *Rules) hasBudgetFor(host string) bool {
 	return slices.ContainsFunc(r.budgets, func(b *budget) bool { return slices.Contains(b.hosts, host) })
-}
-
-// covers reports whether a pull from the host may draw on the budget, as far as the pod tells. The
-// node decides the rest.
-func (b *budget) covers(host string, spec *corev1.PodSpec, namespaceLabels map[string]string) bool {
-	if !slices.Contains(b.hosts, host) || !b.selectsPod(spec, namespaceLabels) {
-		return false
-	}
-	namespace := namespaceLabels[corev1.LabelMetadataName] // the API server puts this label on every namespace
-	if len(b.anonymousOnly.excludedBy(host, namespace, spec)) > 0 {
-		return false
-	}
-	return len(b.pullSecrets) == 0 || b.hasPullSecret(spec)
-}
-
-// selectsPod reports whether the budget is for the pod's namespace and ServiceAccount.
-func (b *budget) selectsPod(spec *corev1.PodSpec, namespaceLabels map[string]string) bool {
-	if !matches(b.namespaces, namespaceLabels) {
-		return false
-	}
-	return len(b.serviceAccounts) == 0 || slices.Contains(b.serviceAccounts, spec.ServiceAccountName)
-}
-
-func (b *budget) hasPullSecret(spec *corev1.PodSpec) bool {
-	return slices.ContainsFunc(spec.ImagePullSecrets, func(r corev1.LocalObjectReference) bool {
-		return slices.Contains(b.pullSecrets, r.Name)
-	})
 }
 
 // budgetsPerImage returns for each image of a pod the budgets that its pull may draw on.
@@ -286,7 +177,7 @@ func (r *Rules) Auditable(spec *corev1.PodSpec, namespaceLabels map[string]strin
 // EgressOf returns the egress group of a node. Empty: no budget gives it one. ownAddress says that
 // no other node has the same address.
 func (r *Rules) EgressOf(n *corev1.Node) (group string, ownAddress bool) {
-	group = nodeEgress(r.budgets, n)
+	group = nodeEgress(r, n)
 	return group, strings.HasPrefix(group, "node/")
 }
 
@@ -303,3 +194,30 @@ func (r *Rules) budgetOf(id core.AccountID) string {
 func (r *Rules) budgetNamed(name string) *budget {
 	return r.budgets[slices.IndexFunc(r.budgets, func(b *budget) bool { return b.name == name })]
 }
+
+// policyFor returns the oldest policy that selects the pod, or nil.
+func policyFor(r *Rules, namespaceLabels, podLabels map[string]string) *policy {
+	for _, p := range r.policies {
+		if p.selects(namespaceLabels, podLabels) {
+			return p
+		}
+	}
+	return nil
+}
+
+// nodeEgress returns the egress group of a node: that of the first budget that covers it and is not
+// for all nodes. A node belongs to one group only.
+func nodeEgress(r *Rules, n *corev1.Node) string {
+	for _, b := range r.budgets {
+		if group, ok := b.egress(n); ok && !b.coversAllNodes() {
+			return group
+		}
+	}
+	return ""
+}
+
+// budgetsIn returns the valid PullBudgets, the most specific first. Callers must not change them.
+func budgetsIn(r *Rules) []*budget { return r.budgets }
+
+// policiesIn returns the valid PacePolicies, the oldest first. Callers must not change them.
+func policiesIn(r *Rules) []*policy { return r.policies }

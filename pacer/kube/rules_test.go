@@ -71,14 +71,16 @@ func TestJudge(t *testing.T) {
 		"of a StatefulSet, too many held": {c: Case{Pod: fresh(ofStatefulSet), Gated: 10_000}, want: Verdict{Reason: core.Excluded}},
 		"of a StatefulSet, no budget":     {c: Case{Pod: fresh(ofStatefulSet, func(p *corev1.Pod) { p.Spec.Containers[0].Image = "ghcr.io/a/b" })}, want: Verdict{Reason: core.NoBudget}},
 		"of a StatefulSet, no wait helps": {c: Case{Pod: fresh(ofStatefulSet), Hopeless: map[string]bool{"hub": true}}, want: Verdict{Reason: core.Excluded, Lead: true, MaxHold: 15 * time.Second}},
-		"of a deployer":                   {c: Case{Pod: fresh(func(p *corev1.Pod) { p.OwnerReferences, p.Labels = nil, map[string]string{labelDeployer: "web-3"} })}, want: Verdict{Reason: core.Excluded}},
-		"of who knows whom":               {c: Case{Pod: fresh(func(p *corev1.Pod) { p.OwnerReferences[0].Kind = "TaskRun" })}, want: placed},
-		"of Spark's driver":               {c: Case{Pod: fresh(func(p *corev1.Pod) { p.OwnerReferences[0].Kind = "Pod" })}, want: placed},
-		"a task":                          {c: Case{Pod: fresh(nobodys, runsOnce)}, want: placed},
-		"a task of another scheduler":     {c: Case{Pod: fresh(nobodys, runsOnce, func(p *corev1.Pod) { p.Spec.SchedulerName = "volcano" })}, want: Verdict{Reason: core.Excluded}},
-		"a task behind another gate":      {c: Case{Pod: fresh(nobodys, runsOnce, func(p *corev1.Pod) { p.Spec.SchedulingGates = []corev1.PodSchedulingGate{{Name: "other"}} })}, want: Verdict{Reason: core.Excluded}},
-		"a task that may wait":            {c: Case{Pod: fresh(nobodys, runsOnce, func(p *corev1.Pod) { p.Spec.PriorityClassName = "low" })}, policy: new(policy(ci)), want: Verdict{Hold: true, MaxHold: 2 * time.Minute}},
-		"nobody's":                        {c: Case{Pod: fresh(nobodys)}, want: Verdict{Hold: true, MaxHold: 2 * time.Minute}},
+		"of a deployer": {c: Case{Pod: fresh(func(p *corev1.Pod) {
+			p.OwnerReferences, p.Labels = nil, map[string]string{"openshift.io/deployer-pod-for.name": "web-3"}
+		})}, want: Verdict{Reason: core.Excluded}},
+		"of who knows whom":           {c: Case{Pod: fresh(func(p *corev1.Pod) { p.OwnerReferences[0].Kind = "TaskRun" })}, want: placed},
+		"of Spark's driver":           {c: Case{Pod: fresh(func(p *corev1.Pod) { p.OwnerReferences[0].Kind = "Pod" })}, want: placed},
+		"a task":                      {c: Case{Pod: fresh(nobodys, runsOnce)}, want: placed},
+		"a task of another scheduler": {c: Case{Pod: fresh(nobodys, runsOnce, func(p *corev1.Pod) { p.Spec.SchedulerName = "volcano" })}, want: Verdict{Reason: core.Excluded}},
+		"a task behind another gate":  {c: Case{Pod: fresh(nobodys, runsOnce, func(p *corev1.Pod) { p.Spec.SchedulingGates = []corev1.PodSchedulingGate{{Name: "other"}} })}, want: Verdict{Reason: core.Excluded}},
+		"a task that may wait":        {c: Case{Pod: fresh(nobodys, runsOnce, func(p *corev1.Pod) { p.Spec.PriorityClassName = "low" })}, policy: new(policy(ci)), want: Verdict{Hold: true, MaxHold: 2 * time.Minute}},
+		"nobody's":                    {c: Case{Pod: fresh(nobodys)}, want: Verdict{Hold: true, MaxHold: 2 * time.Minute}},
 		"nobody's, held for less": {c: Case{Pod: fresh(nobodys)}, policy: new(policy(func(p *v1alpha1.PacePolicySpec) {
 			p.MaxHold = &metav1.Duration{Duration: time.Minute}
 		})), want: Verdict{Hold: true, MaxHold: time.Minute}},
@@ -142,8 +144,8 @@ func TestInvalidRulesAreNamedAndLeftOut(t *testing.T) {
 	if !errors.As(err, &invalid) || invalid.Name != "bad" || invalid.Kind != "PullBudget" {
 		t.Errorf("error %v, want one about PullBudget bad", err)
 	}
-	if len(rules.budgets) != 1 || rules.budgets[0].name != "hub" {
-		t.Errorf("%d budgets are used, want hub alone", len(rules.budgets))
+	if len(budgetsIn(rules)) != 1 || budgetsIn(rules)[0].name != "hub" {
+		t.Errorf("%d budgets are used, want hub alone", len(budgetsIn(rules)))
 	}
 }
 

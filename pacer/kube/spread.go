@@ -9,17 +9,13 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/intake"
 )
 
-// spreadRules is what a pod's own spec says of how pods like it spread over nodes.
-type spreadRules intake.Spread
-
-// spreadRulesOf reads the rules of a pod. affinity is the pod's own, without what a release added.
-func spreadRulesOf(p *corev1.Pod, affinity *corev1.Affinity, namespaceLabels map[string]string) spreadRules {
-	r := spreadRules(intake.SpreadOf(listSpreadRules(p, affinity, namespaceLabels)))
+// spreadRulesOf reads what a pod's own spec says of how pods like it spread over nodes. affinity is the pod's own, without what a release added.
+func spreadRulesOf(p *corev1.Pod, affinity *corev1.Affinity, namespaceLabels map[string]string) intake.Spread {
+	r := intake.SpreadOf(listSpreadRules(p, affinity, namespaceLabels))
 	r.Unpredictable = r.Unpredictable || len(p.Spec.ResourceClaims) > 0 || slices.ContainsFunc(p.Spec.Volumes, limitsNodes)
 	r.OtherScheduler = hasOtherScheduler(p)
 	r.Nominable = gate.MayNominate(p)
@@ -117,21 +113,6 @@ func usesHostPort(p corev1.ContainerPort) bool { return p.HostPort != 0 }
 // limitsNodes reports whether a volume may be available on some nodes only. We may not read claims,
 // so each one counts.
 func limitsNodes(v corev1.Volume) bool { return v.PersistentVolumeClaim != nil || v.Ephemeral != nil }
-
-// followWishes returns how a pod with these rules goes to nodes that have its image, as its policy wishes. nil: it does not.
-func (r spreadRules) followWishes(wished *engine.Follow, p *corev1.Pod) *engine.Follow {
-	kind := KindOf(OwnerOf(p).Kind)
-	ofOperator := kind.Hold == NeverHeld && !runsToCompletion(p) && !ofCI(metav1.GetControllerOf(p))
-	follow := intake.Spread(r).Follow(wished, kind.Name == deploymentKind, kind.Serves || ofOperator)
-	if follow != nil && ofOperator {
-		follow.Spare = false
-	}
-	return follow
-}
-
-func runsToCompletion(p *corev1.Pod) bool {
-	return p.Spec.RestartPolicy == corev1.RestartPolicyNever || p.Spec.RestartPolicy == corev1.RestartPolicyOnFailure
-}
 
 // FillsRoom reports whether a pod uses any room that there is. Others may find none although there
 // is some, and have an autoscaler add a node.

@@ -35,7 +35,7 @@ func makeRollout(t *testing.T, step int, status string) *unstructured.Unstructur
 func rolloutSet(hash string, revision int, created time.Duration) *appsv1.ReplicaSet {
 	rs := makeSet(hash, revision, 0, 0, created)
 	rs.OwnerReferences = []metav1.OwnerReference{{APIVersion: "argoproj.io/v1alpha1", Kind: RolloutKind, Name: "web", Controller: new(true)}}
-	rs.Annotations = map[string]string{rolloutRevision: fmt.Sprint(revision)}
+	rs.Annotations = map[string]string{"rollout.argoproj.io/revision": fmt.Sprint(revision)}
 	rs.Spec.Template.Labels = map[string]string{"app": "web", RolloutHash: hash}
 	rs.Spec.Template.Spec.Containers = []corev1.Container{{Name: "app", Image: "acme/web:2"}}
 	return rs
@@ -271,7 +271,7 @@ func TestAStepThatGoesBackIsARollback(t *testing.T) {
 	tr := makeTracker(t)
 	tr.ReplicaSet(rolloutSet("v1", 2, 0))
 	back := rolloutSet("v2", 3, -time.Hour)
-	back.Annotations[rolloutHistory] = "1"
+	back.Annotations["rollout.argoproj.io/revision-history"] = "1"
 	tr.ReplicaSet(back)
 	tr.Rollout(start, makeRollout(t, 0, ""))
 	_, events := tr.AskStep(start, stepOf("0"), start, nil)
@@ -284,8 +284,8 @@ func TestAStepThatIsTriedAgainIsNoRollback(t *testing.T) {
 	t.Parallel()
 	tr := makeTracker(t)
 	stable, again := rolloutSet("v1", 3, -time.Hour), rolloutSet("v2", 4, 0)
-	stable.Annotations[rolloutHistory] = "1"
-	again.Annotations[rolloutHistory] = "2"
+	stable.Annotations["rollout.argoproj.io/revision-history"] = "1"
+	again.Annotations["rollout.argoproj.io/revision-history"] = "2"
 	tr.ReplicaSet(stable)
 	tr.ReplicaSet(again)
 	tr.Rollout(start, makeRollout(t, 0, ""))
@@ -306,7 +306,7 @@ func TestAnOrderIsNoRollback(t *testing.T) {
 			tr := makeTracker(t)
 			tr.ReplicaSet(rolloutSet("v1", 2, 0))
 			next := rolloutSet("v2", 3, time.Hour)
-			next.Annotations[rolloutHistory] = history
+			next.Annotations["rollout.argoproj.io/revision-history"] = history
 			tr.ReplicaSet(next)
 			tr.Rollout(start, makeRollout(t, 0, ""))
 			_, events := tr.AskStep(start, stepOf("0"), start, nil)

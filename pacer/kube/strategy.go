@@ -6,32 +6,8 @@ import (
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/gate"
 )
-
-// refuses returns why pods of a Deployment are not held because of how it replaces them, or
-// nothing. Pace keeps the old pods while new ones wait, which takes an extra pod. A Deployment that
-// never makes an extra pod may not tolerate one. A policy that only pulls first holds the new pods
-// of no workload.
-func (p *policy) refuses(d *appsv1.Deployment) core.Reason {
-	if p.spec.OnlyPullsFirst() {
-		return core.Excluded
-	}
-	if d == nil {
-		return ""
-	}
-	if d.Spec.Strategy.Type == appsv1.RecreateDeploymentStrategyType {
-		return core.Recreate
-	}
-	r := d.Spec.Strategy.RollingUpdate
-	replacesInPlace := p.spec.DeleteFirst != v1alpha1.PauseRollout && r != nil && gate.IsZero(r.MaxSurge)
-	if replacesInPlace || p.spec.DeleteFirst == v1alpha1.NeverHold && DeletesFirst(d) {
-		return core.Excluded
-	}
-	return ""
-}
 
 // DeletesBeforeCreating reports whether the rollouts of a workload delete each pod before its replacement runs.
 func DeletesBeforeCreating(workload client.Object) bool {

@@ -32,10 +32,8 @@ type templateState struct {
 }
 
 func (s *templateState) additions() Additions {
-	a := Additions{
-		Autoscaler: s.nodeGroups.status.Runs, nodeGroups: s.nodeGroups.status.parsed, offers: s.offers,
-		NamespaceLabels: func(name string) map[string]string { return s.pods.namespace(name).labels },
-	}
+	a := additionsOf(s.nodeGroups.status, s.offers)
+	a.NamespaceLabels = func(name string) map[string]string { return s.pods.namespace(name).labels }
 	for name, template := range inOrder(s.nodePools) {
 		template.Images = s.preloaded[name]
 		a.NodePools = append(a.NodePools, template)
@@ -84,7 +82,7 @@ func (s *templateState) nodeGroup(template NodeTemplate) (nodes engine.Group, da
 
 // setAdditions takes in what was read at once, before any node or pod.
 func (s *templateState) setAdditions(a Additions) {
-	s.nodeGroups.setStatus(AutoscalerStatus{Runs: a.Autoscaler, parsed: a.nodeGroups})
+	s.nodeGroups.setStatus(autoscalerOf(a))
 	for _, template := range a.NodePools {
 		s.nodePools[template.Labels[LabelNodePool]] = template
 		s.offers[template.Labels[LabelNodePool]] = a.offerOf(template)

@@ -209,7 +209,7 @@ func (t *Tracker) Rules(r *Rules) []engine.Event {
 	if !same {
 		for _, n := range inOrder(t.nodes.byID) {
 			next := n.announced
-			next.Egress = nodeEgress(r.budgets, n.object)
+			next.Egress = nodeEgress(r, n.object)
 			t.nodeTracker.announceNode(n, next)
 		}
 		t.groupTracker.translateAll()

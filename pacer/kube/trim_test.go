@@ -92,7 +92,7 @@ func TestATrimmedPodMeansTheSame(t *testing.T) {
 		},
 		"runs": func(p *corev1.Pod) { runOnNode(p, corev1.ContainerStatus{State: running, RestartCount: 2}) },
 		"lost its container in a reboot": func(p *corev1.Pod) {
-			p.Annotations[karpenterDoNotDisrupt] = "true"
+			p.Annotations["karpenter.sh/do-not-disrupt"] = "true"
 			p.Spec.NodeName = "a"
 			p.Status.ContainerStatuses[0].LastTerminationState = ended("Error", 137)
 		},
@@ -104,7 +104,7 @@ func TestATrimmedPodMeansTheSame(t *testing.T) {
 		"was deleted during a pull": func(p *corev1.Pod) {
 			p.Spec.NodeName = "a"
 			p.Status.InitContainerStatuses = []corev1.ContainerStatus{{Name: "mesh", State: running}}
-			p.Status.ContainerStatuses[0].State = ended(neverFound, 137)
+			p.Status.ContainerStatuses[0].State = ended("ContainerStatusUnknown", 137)
 		},
 		"is spread": func(p *corev1.Pod) {
 			p.Spec.TopologySpreadConstraints = []corev1.TopologySpreadConstraint{{TopologyKey: corev1.LabelHostname, MaxSkew: 1,

@@ -1,7 +1,6 @@
 package kube
 
 import (
-	"slices"
 	"time"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
@@ -20,10 +19,6 @@ type ungatedTracker struct {
 	slipped  map[core.PodID]string // pods that the webhook never saw, with the PacePolicy that would have held them
 	inShadow map[string]int        // how many pods of each namespace Shadow mode counts as held
 }
-
-// slipMargin is how long after a namespace was opted in, or its rules were made, a pod may still
-// miss the webhook. Times are whole seconds, and the API server learns of a label a moment later.
-const slipMargin = 2 * time.Second
 
 // noteSlipped updates the list of slipped pods: those that the webhook should have held, and never
 // saw.
@@ -79,23 +74,6 @@ func (t *ungatedTracker) caseAsCreated(p *trackedPod) (Case, bool) {
 	}
 	c := Case{Pod: &created, Namespace: t.pods.namespace(created.Namespace).object, Deployment: w.deployment, Job: w.job}
 	return c, w.job != nil || p.owner().Kind == deploymentKind
-}
-
-// slippedBy returns the PacePolicy that would have held a pod created at that time, or nothing.
-func (r *Rules) slippedBy(c Case, created time.Time) string {
-	if !r.Judge(c).Hold {
-		return ""
-	}
-	policy := policyFor(r.policies, c.Namespace.Labels, c.Pod.Labels)
-	if policy == nil || !created.After(policy.created.Add(slipMargin)) {
-		return ""
-	}
-	for _, budgets := range r.budgetsPerImage(&c.Pod.Spec, c.Namespace.Labels) {
-		if slices.ContainsFunc(budgets, func(b *budget) bool { return created.After(b.created.Add(slipMargin)) }) {
-			return policy.name
-		}
-	}
-	return ""
 }
 
 // wouldHold returns until when Enforce mode would hold a pod that Shadow mode let pass. Zero: it

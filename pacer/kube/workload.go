@@ -18,6 +18,7 @@ import (
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/pacer/intake"
 )
 
 // revisionAnnotation numbers the ReplicaSets of a Deployment in the order in which they became
@@ -170,3 +171,6 @@ func (d DueJob) Settle(next *batchv1.Job, now time.Time) {
 
 // templateGenerationLabel is on the pods of a DaemonSet. Source: IsPodUpdated in pkg/controller/daemon/util of Kubernetes 1.37.
 const templateGenerationLabel = "pod-template-generation"
+
+// setRevision is a revision of a workload that makes ReplicaSets.
+type setRevision = intake.Revision[*corev1.PodTemplateSpec]

@@ -92,9 +92,6 @@ type replicaSet struct {
 	deleted       bool // it was deleted, but its pods still exist
 }
 
-// setRevision is a revision of a workload that makes ReplicaSets.
-type setRevision = intake.Revision[*corev1.PodTemplateSpec]
-
 type trackedRollout struct {
 	*rollouts.Rollout
 	object *unstructured.Unstructured

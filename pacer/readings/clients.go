@@ -44,7 +44,7 @@ func (open Open) shape(ctx context.Context, image core.Image, budget *v1alpha1.P
 	var answer registry.Image
 	client, err := open(ctx, budget)
 	if err == nil {
-		answer, err = inspect(ctx, client, image)
+		answer, err = inspectImage(ctx, client, image)
 	}
 	if err != nil && !errors.Is(err, registry.ErrNoImage) {
 		log.FromContext(ctx).V(1).Info("image not checked", "image", image, "cause", err.Error())
@@ -54,7 +54,7 @@ func (open Open) shape(ctx context.Context, image core.Image, budget *v1alpha1.P
 	return shape, err
 }
 
-func inspect(ctx context.Context, client Asker, image core.Image) (registry.Image, error) {
+func inspectImage(ctx context.Context, client Asker, image core.Image) (registry.Image, error) {
 	if i, ok := client.(inspector); ok {
 		return i.Inspect(ctx, string(image))
 	}
