@@ -7,9 +7,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/test/shop"
 )
 
@@ -25,7 +25,7 @@ func TestThePermissionForKubeSystemAddsOnlyMarksAndPrePulls(t *testing.T) {
 	agent := marks(shop.DaemonSet(), controllerUser, true)
 	kept := agent.old.(*corev1.Pod)
 	prePull := func(edit func(*corev1.PodSpec)) request {
-		pod := kube.PreviewRequest{Kept: kept}.PrePullPod(&kept.Spec)
+		pod := ruleset.PreviewRequest{Kept: kept}.PrePullPod(&kept.Spec)
 		edit(&pod.Spec)
 		return request{user: controllerUser, optedIn: true, next: pod}
 	}

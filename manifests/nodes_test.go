@@ -25,8 +25,8 @@ import (
 	"sigs.k8s.io/kustomize/kyaml/filesys"
 	"sigs.k8s.io/yaml"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/kube"
 )
 
 // kustomized builds a folder of integrations. overrides are files of a folder above that uses it.
@@ -89,7 +89,7 @@ func decodeAs[T any](t *testing.T, obj *unstructured.Unstructured) T {
 
 func declares(t *testing.T, pool *unstructured.Unstructured) bool {
 	t.Helper()
-	template, err := kube.NodePoolTemplate(pool)
+	template, err := inspect.NodePoolTemplate(pool)
 	if err != nil {
 		t.Fatal(err)
 	}

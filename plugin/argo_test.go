@@ -18,8 +18,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 	"sigs.k8s.io/yaml"
 
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -342,7 +342,7 @@ func TestWithoutArgo(t *testing.T) {
 	h := newHarness(t, interceptor.Funcs{
 		Get: func(ctx context.Context, c client.WithWatch, key client.ObjectKey, obj client.Object, opts ...client.GetOption) error {
 			if u, ok := obj.(*unstructured.Unstructured); ok && isKind(u.GetKind()) {
-				return missing(kube.RolloutKind)
+				return missing(workload.RolloutKind)
 			}
 			return c.Get(ctx, key, obj, opts...)
 		},

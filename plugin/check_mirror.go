@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/cobra"
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/core"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/doctor"
 	"github.com/pullpace/pace/plugin/internal/cli"
@@ -64,7 +64,7 @@ func (o *checkMirrorOptions) complete(_ *cobra.Command, args []string) error {
 		return cli.Usagef("--nodes must be at least 1")
 	}
 	for i, ref := range o.images {
-		image, host, ok := kube.NormalImage(ref)
+		image, host, ok := inspect.NormalImage(ref)
 		o.registry = cmp.Or(o.registry, host)
 		switch {
 		case !ok:

@@ -5,9 +5,9 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/registries"
 	"github.com/pullpace/pace/pacer/core"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/cli"
 	"github.com/pullpace/pace/plugin/internal/importer"
@@ -34,7 +34,7 @@ func filesCost(files manifest.Result) view.FilesCost {
 		objects[d.Namespace+"/"+d.Kind+"/"+d.Name] = true // the pods of one object may be several workloads
 		unknown = append(unknown, w.Unknown()...)
 		byHost.addUnpriced(w.Unpriced)
-		for _, pull := range kube.Pulls(&d.Spec.Template.Spec) {
+		for _, pull := range inspect.Pulls(&d.Spec.Template.Spec) {
 			r := byHost.of(pull.Host)
 			if !images[pull.Image] {
 				images[pull.Image] = true

@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/cobra"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
-	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/doctor"
 	"github.com/pullpace/pace/plugin/internal/cli"
@@ -171,7 +171,7 @@ func (o *doctorOptions) scope(ctx context.Context, c *cluster.Cluster) (doctor.S
 	case cluster.Pod:
 		scope.Pod = t.Name
 	default:
-		scope.Owner = kube.Owner{Kind: string(t.Kind), Namespace: c.Namespace, Name: t.Name}
+		scope.Owner = workload.Owner{Kind: string(t.Kind), Namespace: c.Namespace, Name: t.Name}
 	}
 	return scope, cluster.Find(ctx, c.Client, c.Namespace, t, t.Kind.Metadata())
 }

@@ -14,8 +14,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -120,7 +120,7 @@ func TestDoctorNamesUnguardedWorkloadsOnlyWhereItMatters(t *testing.T) {
 
 func TestDoctorNamesOnlyTheWorkloadThatItWasAskedAbout(t *testing.T) {
 	t.Parallel()
-	objects := pacedCluster(budget(50), poolNode("a", kube.LabelNodePool, "general"), onePerNode("edge"), onePerNode("proxy"))
+	objects := pacedCluster(budget(50), poolNode("a", inspect.LabelNodePool, "general"), onePerNode("edge"), onePerNode("proxy"))
 	h := newHarness(t, listing(karpenterPool("general")), objects...)
 	h.expect(h.run("doctor", "deploy/edge"), ExitOK, "would not guard 1 of 1 workload", "shop/edge, because", "make the rule a preference")
 	h.expectNone("shop/proxy")
@@ -162,7 +162,7 @@ func TestCheckScaleUpNamesTheUnguardedWorkloadsOfItsPool(t *testing.T) {
 	onWorkers := deployment("batch")
 	selecting(managedPoolLabel, "workers")(onWorkers)
 	objects := pacedCluster(nodesBudget(2), agents(), poolNode("a", managedPoolLabel, "workers"), onWorkers, onePerNode("anywhere"),
-		onePerNode("edge", selecting(kube.LabelNodePool, "general")), onePerNode("train", selecting(kube.LabelNodePool, "gpu")))
+		onePerNode("edge", selecting(inspect.LabelNodePool, "general")), onePerNode("train", selecting(inspect.LabelNodePool, "gpu")))
 	h := newHarness(t, listing(karpenterPool("general"), karpenterPool("gpu")), objects...)
 	for pool, want := range map[string]map[string][]string{
 		"general": {"OnePodPerNode": {"shop/anywhere", "shop/edge"}},

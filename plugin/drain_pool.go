@@ -16,11 +16,12 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/estimate"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/wording"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/cli"
@@ -186,7 +187,7 @@ func (u *poolUpgrade) read(ctx context.Context) (upgrade.Cluster, error) {
 	now.Pods, noPods = cluster.List[corev1.Pod](ctx, c, "pods", &corev1.PodList{}, nil)
 	now.Budgets, noBudgets = cluster.List[policyv1.PodDisruptionBudget](ctx, c, "poddisruptionbudgets", &policyv1.PodDisruptionBudgetList{}, nil)
 	now.PrePulls, noPrePulls = u.listPrePulls(ctx)
-	adds, noAdditions := kube.ReadAdditions(ctx, c)
+	adds, noAdditions := estimate.ReadAdditions(ctx, c)
 	now.Autoscaler = adds.Autoscaler
 	if err := errors.Join(noNodes, noPods, noBudgets, noPrePulls, noAdditions); err != nil {
 		return now, err
@@ -232,7 +233,7 @@ func (u *poolUpgrade) change(ctx context.Context, n *corev1.Node, edit func(*cor
 func (u *poolUpgrade) affordable(ctx context.Context, now *upgrade.Cluster) (nodes int, wait string) {
 	pool, busy := u.pool, map[string]bool{}
 	for i := range now.Pods {
-		busy[now.Pods[i].Spec.NodeName] = busy[now.Pods[i].Spec.NodeName] || kube.Moves(&now.Pods[i])
+		busy[now.Pods[i].Spec.NodeName] = busy[now.Pods[i].Spec.NodeName] || workload.Moves(&now.Pods[i])
 	}
 	pool.Nodes = view.Where(now.Nodes, func(n corev1.Node) bool { return now.Pool(&n) && gate.IsOld(&n) && busy[n.Name] })
 	in, _, err := pricing.ToQuoteNodes(ctx, u.s, inventory.New(u.cluster), pool, pricing.NodeFlags{Nodes: len(pool.Nodes), Upgrade: true})
@@ -243,12 +244,12 @@ func (u *poolUpgrade) affordable(ctx context.Context, now *upgrade.Cluster) (nod
 	if in.Turning = controller.Alive(in.Now); err != nil || !in.Turning {
 		return 0, "Pace's controller is not running, so the remaining quota is unknown"
 	}
-	nodes = *kube.QuoteNodes(in).Allowed
+	nodes = *estimate.QuoteNodes(in).Allowed
 	if u.more = max(nodes, 1); nodes > 0 {
 		return nodes, ""
 	}
 	in.Count, in.Present = 1, in.Present[:1]
-	q := kube.QuoteNodes(in)
+	q := estimate.QuoteNodes(in)
 	wait = "its images need more pulls than the remaining quota allows"
 	if next := cluster.Window(&q.Finish); !next.IsZero() {
 		wait += ". More quota is expected " + wording.When(in.Now, next, u.s.Env.Location)

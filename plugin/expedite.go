@@ -12,11 +12,11 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/refusal"
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/wording"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/cli"
@@ -236,7 +236,7 @@ func (o *releaseOptions) heldGroups(ctx context.Context) ([]view.HeldGroup, erro
 	groups = append(groups, view.Each(jobs, func(j batchv1.Job) view.HeldGroup { return cluster.JobGroup(&j) })...)
 	for _, s := range steps {
 		switch t, _ := cluster.ParseTarget(s.Workload); {
-		case s.Step == kube.StepHealth: // this step waits for its pods to pull, not for Pace
+		case s.Step == workload.StepHealth: // this step waits for its pods to pull, not for Pace
 		case !o.controllerWorks:
 			o.Session.Notef("%s in %s was skipped: %s", t, s.Namespace, skipStepHint(t, s.Namespace))
 		default:

@@ -23,9 +23,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/pullpace/pace/internal/kube/estimate"
+	"github.com/pullpace/pace/internal/kube/ruleset"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/pricing"
 )
@@ -84,15 +86,15 @@ func quoteFor(ctx context.Context, plain client.Client, pod *corev1.Pod, ask v1a
 			return v1alpha1.PodQuote{}, err
 		}
 	}
-	rules, err := kube.NewRules(budgets.Items, policies.Items)
+	rules, err := ruleset.NewRules(budgets.Items, policies.Items)
 	template := &corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: pod.Labels}, Spec: pod.Spec}
-	priced := kube.Template{Namespace: ns, Pods: template, Owner: kube.Owner{Kind: ask.Kind, Namespace: pod.Namespace, Name: ask.Name}, EachNode: ask.Kind == "DaemonSet"}
+	priced := ruleset.Template{Namespace: ns, Pods: template, Owner: workload.Owner{Kind: ask.Kind, Namespace: pod.Namespace, Name: ask.Name}, EachNode: ask.Kind == "DaemonSet"}
 	if ask.Strategy != nil {
 		priced.Deployment = &appsv1.Deployment{Spec: appsv1.DeploymentSpec{Strategy: *ask.Strategy}}
 	}
 	terms := rules.Terms(priced)
-	quote := kube.Quote(kube.ToQuote{
-		ToPrice: kube.ToPrice{Namespace: ns, Template: template, Replicas: int(ask.Pods), EachNode: priced.EachNode, Fleet: kube.FleetOf(nodes.Items, pods.Items), Rules: rules},
+	quote := estimate.Quote(estimate.ToQuote{
+		ToPrice: estimate.ToPrice{Namespace: ns, Template: template, Replicas: int(ask.Pods), EachNode: priced.EachNode, Fleet: estimate.FleetOf(nodes.Items, pods.Items), Rules: rules},
 		Budgets: budgets.Items, Manifests: manifestCount, Class: terms.Class, Now: now, Turning: true,
 	})
 	quote.NotHeld, quote.MaxGated, quote.DeleteFirst = string(terms.Reason), int32(terms.MaxGated), string(terms.DeleteFirst)
@@ -130,7 +132,7 @@ func newHarness(t *testing.T, hooks interceptor.Funcs, objects ...client.Object)
 	h := &harness{t: t}
 	plain := fake.NewClientBuilder().WithScheme(scheme).WithObjects(objects...).
 		WithIndex(&appsv1.Deployment{}, "metadata.name", byName).
-		WithIndex(kube.NewRollout(), "metadata.name", byName).
+		WithIndex(workload.NewRollout(), "metadata.name", byName).
 		WithIndex(&corev1.Pod{}, "status.phase", func(o client.Object) []string { return []string{string(o.(*corev1.Pod).Status.Phase)} }).
 		WithIndex(&corev1.Event{}, "type", func(o client.Object) []string { return []string{o.(*corev1.Event).Type} }).
 		WithIndex(&corev1.Event{}, "reason", func(o client.Object) []string { return []string{o.(*corev1.Event).Reason} }).

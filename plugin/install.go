@@ -24,9 +24,9 @@ import (
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/manifests"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/proof"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/cli"
@@ -459,7 +459,7 @@ func (o *installOptions) proposeBudgets(ctx context.Context, c *cluster.Cluster,
 	if o.budgets == "none" {
 		return nil
 	}
-	var known kube.Known
+	var known ruleset.Known
 	census, err := setup.Count(ctx, c.Client)
 	if err == nil {
 		known.Budgets, err = cluster.Budgets(ctx, c.Client)

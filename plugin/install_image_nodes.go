@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/proof"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/view"
@@ -27,7 +27,7 @@ const nodesAnswerWithin = 10 * time.Second
 func (o *installOptions) nodesWithout(ctx context.Context, c *cluster.Cluster, nodes []corev1.Node, ref string) (lacking []string) {
 	var err error
 	var asked []*corev1.Pod
-	for _, node := range slices.DeleteFunc(nodes, func(n corev1.Node) bool { return !kube.TakesPods(&n) }) {
+	for _, node := range slices.DeleteFunc(nodes, func(n corev1.Node) bool { return !inspect.TakesPods(&n) }) {
 		pod := proof.Pod(metav1.NamespaceDefault, ref)
 		pod.GenerateName, pod.Annotations = "pace-has-image-", nil
 		pod.Spec.NodeName, pod.Spec.RestartPolicy, pod.Spec.Tolerations = node.Name, corev1.RestartPolicyNever, []corev1.Toleration{{Operator: corev1.TolerationOpExists}}
@@ -51,7 +51,7 @@ func (o *installOptions) nodesWithout(ctx context.Context, c *cluster.Cluster, n
 				if lacks {
 					lacking = append(lacking, pod.Spec.NodeName)
 				}
-				return lacks || kube.Started(pod)
+				return lacks || inspect.Started(pod)
 			})
 			return len(asked) == 0, nil
 		})

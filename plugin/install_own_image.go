@@ -8,8 +8,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/setup"
 	"github.com/pullpace/pace/plugin/view"
@@ -29,7 +29,7 @@ func (o *installOptions) checkImage(ctx context.Context, c *cluster.Cluster, mod
 // warnOfOwnQuota adds one note if one of the PullBudgets covers the controller's image. Pace never holds its own pods, but
 // the registry throttles their pulls like all others.
 func (o *installOptions) warnOfOwnQuota(model *view.Install, budgets ...v1alpha1.PullBudget) {
-	rules, _ := kube.NewRules(budgets, nil)                                          // a PullBudget with a mistake paces nothing
+	rules, _ := ruleset.NewRules(budgets, nil)                                       // a PullBudget with a mistake paces nothing
 	ownPods := &corev1.PodSpec{Containers: []corev1.Container{{Image: model.Image}}} // controller and failsafe have one image
 	paced := rules.Budgeted(ownPods, setup.LabelsOf(o.objects, v1alpha1.Namespace))
 	if len(paced) == 0 || o.quotaWarning != "" {

@@ -16,8 +16,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/cli"
 	"github.com/pullpace/pace/plugin/internal/inventory"
@@ -198,8 +198,8 @@ func withMode(policies []v1alpha1.PacePolicy, mode v1alpha1.Mode, changes func(v
 }
 
 // rulesWith returns the rules of [withMode].
-func rulesWith(policies []v1alpha1.PacePolicy, mode v1alpha1.Mode, changes func(v1alpha1.PacePolicy) bool) *kube.Rules {
-	rules, _ := kube.NewRules(nil, withMode(policies, mode, changes)) // the controller leaves invalid policies out too
+func rulesWith(policies []v1alpha1.PacePolicy, mode v1alpha1.Mode, changes func(v1alpha1.PacePolicy) bool) *ruleset.Rules {
+	rules, _ := ruleset.NewRules(nil, withMode(policies, mode, changes)) // the controller leaves invalid policies out too
 	return rules
 }
 

@@ -17,10 +17,11 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/setup"
 	"github.com/pullpace/pace/plugin/view"
@@ -143,7 +144,7 @@ func (o *modeOptions) findEndingHolds(ctx context.Context) (endingHolds, error) 
 // holdSearch collects endingHolds.
 type holdSearch struct {
 	c          client.Reader
-	rules      *kube.Rules                  // as they are after the change
+	rules      *ruleset.Rules               // as they are after the change
 	namespaces map[string]*corev1.Namespace // those that are opted in
 	// ownPrePulls has the PrePulls that people made.
 	ownPrePulls     []client.ObjectKey
@@ -171,7 +172,7 @@ func (s *holdSearch) addNodes(ctx context.Context) error {
 }
 
 func (s *holdSearch) addNodePools(ctx context.Context) error {
-	pools, err := cluster.Objects(ctx, s.c, kube.NodePoolKind())
+	pools, err := cluster.Objects(ctx, s.c, inspect.NodePoolKind())
 	for i := range pools {
 		if gate.DisruptionPaused(&pools[i]) {
 			s.add(&pools[i], &s.found.counts.NodePools)
@@ -222,7 +223,7 @@ func (s *holdSearch) addPods(ctx context.Context) error {
 	for i := range pods {
 		p := &pods[i]
 		switch {
-		case kube.OnlyPulls(p): // it ends with its PrePull
+		case inspect.OnlyPulls(p): // it ends with its PrePull
 			if slices.Contains(s.ownPrePulls, client.ObjectKey{Namespace: p.Namespace, Name: metav1.GetControllerOf(p).Name}) {
 				s.found.prePullPods++
 			}
@@ -267,7 +268,7 @@ func (o *modeOptions) endHolds(ctx context.Context, objects []client.Object) (fi
 }
 
 func endOneHold(ctx context.Context, c client.Client, obj client.Object, mark v1alpha1.ReleaseMark) error {
-	if pod, isPod := obj.(*corev1.Pod); isPod && kube.PullsFirst(pod) {
+	if pod, isPod := obj.(*corev1.Pod); isPod && inspect.PullsFirst(pod) {
 		return c.Delete(ctx, pod, client.Preconditions{UID: &pod.UID})
 	}
 	before := obj.DeepCopyObject().(client.Object)

@@ -22,10 +22,11 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/feedback"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/cli"
 	"github.com/pullpace/pace/plugin/internal/importer"
@@ -126,7 +127,7 @@ func (o *prePullOptions) complete(cmd *cobra.Command, args []string) error {
 		return err
 	}
 	for _, image := range o.plainImages {
-		if _, _, ok := kube.NormalImage(image); !ok {
+		if _, _, ok := inspect.NormalImage(image); !ok {
 			return cli.Usagef("%q is neither TYPE/NAME nor an image", image)
 		}
 	}
@@ -160,7 +161,7 @@ var notInNames = regexp.MustCompile(`[^a-z0-9]+`)
 // prePull returns the PrePull for these options. Its name has the workload and the new tag: "api-2-4-1".
 func (o *prePullOptions) prePull(namespace string) *v1alpha1.PrePull {
 	p := &v1alpha1.PrePull{}
-	p.SetGroupVersionKind(v1alpha1.GroupVersion().WithKind(kube.PrePullKind))
+	p.SetGroupVersionKind(v1alpha1.GroupVersion().WithKind(inspect.PrePullKind))
 	p.Namespace = namespace
 	if o.newNodes {
 		p.Name, p.Spec.NewNodes = "new-nodes", true
@@ -195,7 +196,7 @@ func (o *prePullOptions) printsManifests() bool { return o.dry == "client" && o.
 
 func (o *prePullOptions) print(all ...*v1alpha1.PrePull) error {
 	return setup.Print(o.s.Env.Out, view.Each(all, func(p *v1alpha1.PrePull) *unstructured.Unstructured {
-		return setup.Object(kube.PrePullKind, p.Namespace, p.Name, p.Spec)
+		return setup.Object(inspect.PrePullKind, p.Namespace, p.Name, p.Spec)
 	}))
 }
 
@@ -411,7 +412,7 @@ func runningContainers(ctx context.Context, c client.Reader, d *appsv1.Deploymen
 	} else if err != nil {
 		return nil, fmt.Errorf("reading %s: %w", t, err)
 	}
-	pods := cmp.Or(kube.PodsIn(current), &corev1.PodSpec{})
+	pods := cmp.Or(workload.PodsIn(current), &corev1.PodSpec{})
 	for _, container := range slices.Concat(pods.InitContainers, pods.Containers) {
 		containers = append(containers, container.Name)
 	}

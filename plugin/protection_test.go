@@ -15,8 +15,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 	"sigs.k8s.io/yaml"
 
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate/report"
 )
@@ -73,7 +73,7 @@ func TestDoctorExplainAndPlanAgreeOnWhoIsProtected(t *testing.T) {
 			t.Parallel()
 			tc.namespace = cmp.Or(tc.namespace, "shop")
 			workloadText, policyText := tc.manifests()
-			workload := kube.KindOf(tc.kind).Object.DeepCopyObject().(client.Object)
+			workload := workload.KindOf(tc.kind).Object.DeepCopyObject().(client.Object)
 			paused := metav1.ObjectMeta{Name: "paused", Labels: map[string]string{v1alpha1.LabelPace: "enabled"}, Annotations: map[string]string{v1alpha1.AnnotationPace: "off"}}
 			objects := pacedCluster(workload, &corev1.Namespace{ObjectMeta: paused},
 				&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "other"}}, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "kube-system"}})

@@ -16,9 +16,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/manifests"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/cli"
 	"github.com/pullpace/pace/plugin/internal/holds"
@@ -178,14 +178,14 @@ func (o *rolloutOptions) findRegistries(ctx context.Context, c client.Client, d 
 	if err != nil || controllerErr != nil || o.dry.On() {
 		return // the price says what is not known
 	}
-	proposals, _ := census.Propose(kube.Known{Budgets: budgets})
+	proposals, _ := census.Propose(ruleset.Known{Budgets: budgets})
 	for _, p := range proposals {
 		err := c.Get(ctx, client.ObjectKey{Name: manifests.Registries}, &rbacv1.ClusterRole{}) // without it Pace is to find none
 		if err == nil {
 			err = c.Create(ctx, &p.Budget, client.FieldOwner(cluster.FieldManager))
 		}
 		if err != nil && !apierrors.IsAlreadyExists(err) {
-			o.s.Notef("No PullBudget covers %s. To pace its pulls from the first pod on, run: %s", p.Budget.Spec.Registry, kube.PaceIt(p.Budget.Spec.Registry))
+			o.s.Notef("No PullBudget covers %s. To pace its pulls from the first pod on, run: %s", p.Budget.Spec.Registry, ruleset.PaceIt(p.Budget.Spec.Registry))
 			continue
 		}
 		wait, cancel := context.WithTimeout(ctx, registryWithin)

@@ -5,7 +5,7 @@
 // the flags of a command and what the command read for them. What commands share is in the packages under plugin/internal.
 // [New] builds the commands for an [Env]; nothing is global.
 //
-// The plugin decides nothing about budgets. Prices come from the controller or from pacer/kube. Only the
+// The plugin decides nothing about budgets. Prices come from the controller or from internal/kube. Only the
 // controller holds and releases; the plugin asks it to with annotations.
 package plugin
 

@@ -10,8 +10,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -73,7 +73,7 @@ func TestStatusPromisesNoDeadlineWhileTheControllerIsDown(t *testing.T) {
 
 func TestStatusSaysHowToDeclareARegistryWhosePodsPassedUnpaced(t *testing.T) {
 	t.Parallel()
-	command := kube.PaceIt("hub.corp")
+	command := ruleset.PaceIt("hub.corp")
 	policy := &v1alpha1.PacePolicy{ObjectMeta: metav1.ObjectMeta{Name: "shop"}}
 	policy.Status.Conditions = []metav1.Condition{{
 		Type: v1alpha1.ConditionUnknownRegistry, Status: "True", Reason: "NoBudget", Message: "8 pods passed unpaced. Run: " + command,

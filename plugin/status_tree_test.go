@@ -17,12 +17,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
-	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/plugin/view"
 )
 
 func generalNode(name string, images ...string) *corev1.Node {
-	n := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{kube.LabelNodePool: "general"}}}
+	n := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{inspect.LabelNodePool: "general"}}}
 	n.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue}}
 	n.Status.Images = []corev1.ContainerImage{{Names: images}}
 	return n
@@ -48,7 +48,7 @@ func midRollout() []client.Object {
 		OwnerReferences: []metav1.OwnerReference{{APIVersion: "apps/v1", Kind: "Deployment", Name: "api", UID: "api", Controller: new(true)}},
 	}}
 	foreign := generalNode("gpu")
-	foreign.Labels[kube.LabelNodePool] = "gpu"
+	foreign.Labels[inspect.LabelNodePool] = "gpu"
 	foreign.Spec.Taints = []corev1.Taint{{Key: "gpu", Effect: corev1.TaintEffectNoSchedule}}
 	creating := corev1.ContainerStateWaiting{Reason: "ContainerCreating"}
 	return append(withAPI(func(d *appsv1.Deployment) { d.Spec.Replicas = new(int32(6)) }), set, budget(0), foreign,

@@ -17,10 +17,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/docs"
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/cli"
 	"github.com/pullpace/pace/plugin/internal/installation"
@@ -305,7 +305,7 @@ func (o *uninstallOptions) countHeld(ctx context.Context) (int, error) {
 	jobs, noJobs := cluster.HeldJobs(ctx, o.c, "")
 	stuck := []string{string(core.ForeignGate), string(core.ReleaseRefused), string(core.ImageFailing), string(core.WaitingForOldPod)}
 	pods = slices.DeleteFunc(pods, func(p corev1.Pod) bool {
-		return gate.ForeignGate(&p) || kube.OnlyPulls(&p) || slices.Contains(stuck, cluster.HoldOf(&p).Reason)
+		return gate.ForeignGate(&p) || inspect.OnlyPulls(&p) || slices.Contains(stuck, cluster.HoldOf(&p).Reason)
 	})
 	return len(pods) + len(jobs), cmp.Or(err, noJobs)
 }

@@ -4,14 +4,14 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/internal/kube/estimate"
 	"github.com/pullpace/pace/plugin/view"
 )
 
 // Package view cannot import the constants that it rewords, so a typing error there would go unnoticed.
 func TestCostRewordsTheReasonsOfItsJSON(t *testing.T) {
 	t.Parallel()
-	for _, why := range []string{kube.WhyBornWith, kube.WhyMaybeBorn, kube.WhyOwnAccount, kube.WhyMirror, kube.WhyWarm} {
+	for _, why := range []string{estimate.WhyBornWith, estimate.WhyMaybeBorn, estimate.WhyOwnAccount, estimate.WhyMirror, estimate.WhyWarm} {
 		var page strings.Builder
 		cost := view.Cost{Workload: "deploy/api", Images: []view.Image{{Image: "docker.io/acme/api:1", Why: why}}}
 		if err := view.CostPage(&page, cost, view.Style{}); err != nil {

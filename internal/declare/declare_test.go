@@ -10,9 +10,9 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/pullpace/pace/internal/declare"
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/internal/registries"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/kube"
 )
 
 func tenASecond() declare.Limit {
@@ -56,7 +56,7 @@ func TestThePrintedPullBudgetIsTheSimulatedOne(t *testing.T) {
 func TestANewPullBudgetIsTheOneThatTheControllerWouldCreate(t *testing.T) {
 	t.Parallel()
 	for _, host := range []string{"public.ecr.aws", "ecr-public.aws.com", "acme.azurecr.io", "registry.gitlab.com", "harbor.example.com:8443"} {
-		proposals, _ := kube.Propose(map[string]*kube.RegistryUse{host: {}}, kube.Known{})
+		proposals, _ := ruleset.Propose(map[string]*ruleset.RegistryUse{host: {}}, ruleset.Known{})
 		want := proposals[0].Budget
 		if b, _ := declare.For(host, tenASecond(), nil); b.Exists || b.Name != want.Name || b.Spec.Identity != want.Spec.Identity {
 			t.Errorf("%s: got %+v, want %+v", host, b, want)

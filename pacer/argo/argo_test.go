@@ -14,9 +14,9 @@ import (
 	"github.com/sirupsen/logrus"
 	"sigs.k8s.io/yaml"
 
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/quota"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/test/shop"
 )
 
@@ -65,16 +65,16 @@ func TestArgoUnderstandsEveryAnswer(t *testing.T) {
 		want    rollouts.AnalysisPhase
 	}{
 		"allow":      {answer: Allow(core.Budget), want: rollouts.AnalysisPhaseSuccessful},
-		"hold":       {answer: Answer{Decision: kube.Wait, Reason: core.WaitingForBudget, RetryAfterSeconds: 20, Need: 9, Free: 2, Expected: expected}, want: rollouts.AnalysisPhaseInconclusive},
-		"abort":      {answer: Answer{Decision: kube.Abort, Reason: core.ImageFailing}.Saying("not found"), want: rollouts.AnalysisPhaseFailed},
+		"hold":       {answer: Answer{Decision: workload.Wait, Reason: core.WaitingForBudget, RetryAfterSeconds: 20, Need: 9, Free: 2, Expected: expected}, want: rollouts.AnalysisPhaseInconclusive},
+		"abort":      {answer: Answer{Decision: workload.Abort, Reason: core.ImageFailing}.Saying("not found"), want: rollouts.AnalysisPhaseFailed},
 		"a follower": {answer: Allow(core.Budget), follows: true, want: rollouts.AnalysisPhaseInconclusive},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			g := makeGate(t, !tc.follows, shop.Run("0", "", ""), shop.Run(kube.StepHealth, "", ""))
+			g := makeGate(t, !tc.follows, shop.Run("0", "", ""), shop.Run(workload.StepHealth, "", ""))
 			health := stepZero()
-			health.Index = kube.StepHealth
+			health.Index = workload.StepHealth
 			g.questions.wake = func() {
 				g.questions.Answer(stepZero(), tc.answer)
 				g.questions.Answer(health, tc.answer)
@@ -82,7 +82,7 @@ func TestArgoUnderstandsEveryAnswer(t *testing.T) {
 			server := httptest.NewServer(g)
 			defer server.Close()
 			for _, template := range []string{"pull-budget.yaml", "pull-budget-dry-run.yaml", "pull-health.yaml"} {
-				m := measure(t, readMetric(t, template, server.URL+kube.GatePath))
+				m := measure(t, readMetric(t, template, server.URL+workload.GatePath))
 				want := tc.want
 				if tc.follows && template == "pull-health.yaml" {
 					want = rollouts.AnalysisPhaseSuccessful // a Rollout must not stop because one replica is no leader

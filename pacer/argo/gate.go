@@ -18,9 +18,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/quota"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/wording"
 )
 
@@ -52,11 +52,11 @@ func NewGate(q *Questions, w *Watch, live client.Reader, count func(decision str
 }
 
 // Allow returns the answer to go on.
-func Allow(reason core.Reason) Answer { return Answer{Decision: kube.Allow, Reason: reason} }
+func Allow(reason core.Reason) Answer { return Answer{Decision: workload.Allow, Reason: reason} }
 
 // Hold returns the answer to wait, and to ask again after some seconds.
 func Hold(reason core.Reason, seconds int) Answer {
-	return Answer{Decision: kube.Wait, Reason: reason, RetryAfterSeconds: seconds}
+	return Answer{Decision: workload.Wait, Reason: reason, RetryAfterSeconds: seconds}
 }
 
 // After how many seconds a caller asks again.
@@ -133,23 +133,23 @@ func (a Answer) Saying(message string) Answer {
 }
 
 // readQuestion reads which step a caller asks about. It wants every field, and ignores fields that it does not know.
-func readQuestion(body io.Reader) (kube.Step, error) {
+func readQuestion(body io.Reader) (workload.Step, error) {
 	var question struct {
 		Namespace, Rollout, UID, Hash string
 		Step                          json.RawMessage
 	}
 	if json.NewDecoder(io.LimitReader(body, 4<<10)).Decode(&question) != nil {
-		return kube.Step{}, errors.New("the request must be a JSON object of at most 4 KiB with namespace, rollout, uid, hash and step")
+		return workload.Step{}, errors.New("the request must be a JSON object of at most 4 KiB with namespace, rollout, uid, hash and step")
 	}
 	// Argo sends the step as text. Somebody who asks by hand may send a number.
 	var index string
 	if json.Unmarshal(question.Step, &index) != nil {
 		index = string(question.Step)
 	}
-	step := kube.Step{Namespace: question.Namespace, Rollout: question.Rollout, UID: types.UID(question.UID), Hash: question.Hash, Index: index}
+	step := workload.Step{Namespace: question.Namespace, Rollout: question.Rollout, UID: types.UID(question.UID), Hash: question.Hash, Index: index}
 	for _, field := range []string{step.Namespace, step.Rollout, string(step.UID), step.Hash, step.Index} {
 		if field == "" || len(field) > 253 { // names of objects are not longer
-			return kube.Step{}, errors.New("namespace, rollout, uid, hash and step are all required")
+			return workload.Step{}, errors.New("namespace, rollout, uid, hash and step are all required")
 		}
 	}
 	return step, nil
@@ -157,7 +157,7 @@ func readQuestion(body io.Reader) (kube.Step, error) {
 
 // verify returns since when an AnalysisRun waits at a step. It returns false if there is none. A run that was created a
 // moment ago may be missing in the cache, so verify also asks the API server.
-func (g *Gate) verify(ctx context.Context, step kube.Step) (time.Time, bool) {
+func (g *Gate) verify(ctx context.Context, step workload.Step) (time.Time, bool) {
 	if since, ok := g.watch.waiting(step); ok {
 		return since, true
 	}
@@ -166,8 +166,8 @@ func (g *Gate) verify(ctx context.Context, step kube.Step) (time.Time, bool) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
-	runs := kube.NewRuns()
-	selector, err := kube.RunsOf(step)
+	runs := workload.NewRuns()
+	selector, err := workload.RunsOf(step)
 	if err != nil {
 		log.FromContext(ctx).V(1).Info("caller of the gate not verified", "step", step.String(), "cause", err.Error())
 		return time.Time{}, false
@@ -177,7 +177,7 @@ func (g *Gate) verify(ctx context.Context, step kube.Step) (time.Time, bool) {
 		return time.Time{}, false
 	}
 	for i := range runs.Items {
-		if run, ok := kube.ReadRun(&runs.Items[i]); ok && run.Step == step && !run.Completed {
+		if run, ok := workload.ReadRun(&runs.Items[i]); ok && run.Step == step && !run.Completed {
 			return run.Created, true
 		}
 	}

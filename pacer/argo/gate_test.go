@@ -20,8 +20,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/core"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/test/shop"
 )
 
@@ -31,14 +31,14 @@ func makeGate(t testing.TB, leading bool, objects ...client.Object) *Gate {
 	live := shop.Cluster(objects...).Build()
 	q := NewQuestions(clocktesting.NewFakeClock(shop.Start), func() {})
 	q.Lead(leading)
-	watch := NewWatch(q.Allowed, func(kube.Bypass) {})
+	watch := NewWatch(q.Allowed, func(workload.Bypass) {})
 	return NewGate(q, watch, live, func(string) {})
 }
 
 func askAs(t testing.TB, gate http.Handler, body string) Answer {
 	t.Helper()
 	w := httptest.NewRecorder()
-	gate.ServeHTTP(w, httptest.NewRequest(http.MethodPost, kube.GatePath, strings.NewReader(body)))
+	gate.ServeHTTP(w, httptest.NewRequest(http.MethodPost, workload.GatePath, strings.NewReader(body)))
 	return mustBeAnswer(t, w)
 }
 
@@ -63,7 +63,7 @@ func mustBeAnswer(t testing.TB, w *httptest.ResponseRecorder) Answer {
 		t.Fatal(err)
 	}
 	switch a.Decision {
-	case kube.Allow, kube.Wait, kube.Abort:
+	case workload.Allow, workload.Wait, workload.Abort:
 	default:
 		t.Fatalf("decision %q", a.Decision)
 	}
@@ -76,12 +76,12 @@ func mustBeAnswer(t testing.TB, w *httptest.ResponseRecorder) Answer {
 const goodQuestion = `{"namespace":"shop","rollout":"web","uid":"r1","hash":"v2","step":"0"}`
 
 // answerSoon answers the question about a step as soon as it comes, as a turn would.
-func answerSoon(g *Gate, s kube.Step, a Answer) {
+func answerSoon(g *Gate, s workload.Step, a Answer) {
 	g.questions.wake = func() { g.questions.Answer(s, a) }
 }
 
-func stepZero() kube.Step {
-	return kube.Step{Namespace: "shop", Rollout: "web", UID: "r1", Hash: "v2", Index: "0"}
+func stepZero() workload.Step {
+	return workload.Step{Namespace: "shop", Rollout: "web", UID: "r1", Hash: "v2", Index: "0"}
 }
 
 // Only a caller with a running AnalysisRun of that very step gets an answer.
@@ -171,9 +171,9 @@ func TestTheGateAlwaysAnswersWithAnObject(t *testing.T) {
 			}
 			defer cancel()
 			w := httptest.NewRecorder()
-			g.ServeHTTP(w, httptest.NewRequestWithContext(ctx, tc.method, kube.GatePath, tc.body))
+			g.ServeHTTP(w, httptest.NewRequestWithContext(ctx, tc.method, workload.GatePath, tc.body))
 			a := mustBeAnswer(t, w)
-			if a.Decision != kube.Wait || a.Reason != tc.want || a.RetryAfterSeconds <= 0 {
+			if a.Decision != workload.Wait || a.Reason != tc.want || a.RetryAfterSeconds <= 0 {
 				t.Errorf("answer %+v, want to hold for %s and when to ask again", a, tc.want)
 			}
 			if tc.want == core.NotLeader && a.RetryAfterSeconds != 2 {
@@ -286,7 +286,7 @@ func TestTheAnswersWhileItStops(t *testing.T) {
 	// Without keep-alive: the server would wait for connections that were opened and not used.
 	one := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
 	ask := func() (*httptest.ResponseRecorder, error) {
-		response, err := one.Post("http://"+address+kube.GatePath, "application/json", strings.NewReader(goodQuestion))
+		response, err := one.Post("http://"+address+workload.GatePath, "application/json", strings.NewReader(goodQuestion))
 		if err != nil {
 			return nil, err
 		}
@@ -325,7 +325,7 @@ func TestAnAnswerIsSmall(t *testing.T) {
 	t.Parallel()
 	for _, words := range []string{"", "plain", strings.Repeat("<&>", 400), strings.Repeat(`"`, 900), strings.Repeat("é", 500), "\xff\x00\n"} {
 		w := httptest.NewRecorder()
-		w.Body.Write(encode(Answer{Decision: kube.Abort, Reason: core.ImageFailing}.Saying(words)))
+		w.Body.Write(encode(Answer{Decision: workload.Abort, Reason: core.ImageFailing}.Saying(words)))
 		if a := mustBeAnswer(t, w); (a.Message == "") != (words == "") {
 			t.Errorf("of %.9q is left %q", words, a.Message)
 		}
@@ -340,13 +340,13 @@ func FuzzGate(f *testing.F) {
 	f.Fuzz(func(t *testing.T, method, body string) {
 		g := makeGate(t, true, shop.Run("0", "Running", ""))
 		answerSoon(g, stepZero(), Allow(core.Budget))
-		r := httptest.NewRequest(http.MethodPost, kube.GatePath, strings.NewReader(body))
+		r := httptest.NewRequest(http.MethodPost, workload.GatePath, strings.NewReader(body))
 		r.Method = method
 		w := httptest.NewRecorder()
 		g.ServeHTTP(w, r)
 		a := mustBeAnswer(t, w)
 		step, err := readQuestion(strings.NewReader(body))
-		if asks := err == nil && step == stepZero() && method == http.MethodPost; asks != (a.Decision == kube.Allow) {
+		if asks := err == nil && step == stepZero() && method == http.MethodPost; asks != (a.Decision == workload.Allow) {
 			t.Errorf("%s %q: answer %+v", method, body, a)
 		}
 	})

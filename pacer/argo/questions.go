@@ -10,9 +10,9 @@ import (
 
 	"k8s.io/utils/clock"
 
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/intake"
-	"github.com/pullpace/pace/pacer/kube"
 )
 
 // Questions are the steps that callers asked about. The gate adds them, and the turn answers them. Questions are safe
@@ -23,7 +23,7 @@ type Questions struct {
 	leading atomic.Bool // this replica takes turns
 
 	mu     sync.Mutex
-	byStep map[kube.Step]*question
+	byStep map[workload.Step]*question
 }
 
 type question struct {
@@ -36,7 +36,7 @@ type question struct {
 
 // NewQuestions returns no questions. They call wake when a new one comes.
 func NewQuestions(clk clock.PassiveClock, wake func()) *Questions {
-	return &Questions{clock: clk, wake: wake, byStep: map[kube.Step]*question{}}
+	return &Questions{clock: clk, wake: wake, byStep: map[workload.Step]*question{}}
 }
 
 // Lead notes whether this replica takes turns, and forgets all questions: only the leader can answer them.
@@ -47,7 +47,7 @@ func (q *Questions) Lead(leading bool) {
 	for _, asked := range q.byStep {
 		asked.settle(Hold(core.NotLeader, RetryLeader))
 	}
-	q.byStep = map[kube.Step]*question{}
+	q.byStep = map[workload.Step]*question{}
 }
 
 // settle sets the answer, and wakes callers that wait for the first one.
@@ -57,7 +57,7 @@ func (asked *question) settle(answer Answer) {
 }
 
 // ask returns the answer for a step. It waits a moment for the first one, so a step with budget goes on at once.
-func (q *Questions) ask(ctx context.Context, step kube.Step, waitingSince time.Time) Answer {
+func (q *Questions) ask(ctx context.Context, step workload.Step, waitingSince time.Time) Answer {
 	asked, isNew := q.note(step, waitingSince)
 	if isNew {
 		q.wake()
@@ -73,9 +73,9 @@ func (q *Questions) ask(ctx context.Context, step kube.Step, waitingSince time.T
 }
 
 // Note notes that somebody waits at a step, and since when.
-func (q *Questions) Note(step kube.Step, waitingSince time.Time) { q.note(step, waitingSince) }
+func (q *Questions) Note(step workload.Step, waitingSince time.Time) { q.note(step, waitingSince) }
 
-func (q *Questions) note(step kube.Step, waitingSince time.Time) (asked *question, isNew bool) {
+func (q *Questions) note(step workload.Step, waitingSince time.Time) (asked *question, isNew bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	asked = q.byStep[step]
@@ -90,13 +90,13 @@ func (q *Questions) note(step kube.Step, waitingSince time.Time) (asked *questio
 
 // Waiter is a step at which somebody waits, and since when.
 type Waiter struct {
-	Step  kube.Step
+	Step  workload.Step
 	Since time.Time
 }
 
 // Pending returns the steps at which somebody waits, the longest first. Steps that nobody has asked about for
 // [intake.QuestionTTL] are forgotten, and returned as lost.
-func (q *Questions) Pending(now time.Time) (live []Waiter, lost []kube.Step) {
+func (q *Questions) Pending(now time.Time) (live []Waiter, lost []workload.Step) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	for step, asked := range q.byStep {
@@ -111,12 +111,12 @@ func (q *Questions) Pending(now time.Time) (live []Waiter, lost []kube.Step) {
 	slices.SortFunc(live, func(a, b Waiter) int {
 		return cmp.Or(a.Since.Compare(b.Since), cmp.Compare(a.Step.String(), b.Step.String()))
 	})
-	slices.SortFunc(lost, func(a, b kube.Step) int { return cmp.Compare(a.String(), b.String()) })
+	slices.SortFunc(lost, func(a, b workload.Step) int { return cmp.Compare(a.String(), b.String()) })
 	return live, lost
 }
 
 // withQuestion calls do with the question about a step, if there is one.
-func (q *Questions) withQuestion(step kube.Step, do func(*question)) {
+func (q *Questions) withQuestion(step workload.Step, do func(*question)) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if asked := q.byStep[step]; asked != nil {
@@ -125,26 +125,26 @@ func (q *Questions) withQuestion(step kube.Step, do func(*question)) {
 }
 
 // Answer answers the question about a step.
-func (q *Questions) Answer(step kube.Step, answer Answer) {
+func (q *Questions) Answer(step workload.Step, answer Answer) {
 	q.withQuestion(step, func(asked *question) { asked.settle(answer) })
 }
 
 // Doubt sets an answer that may be another one in a moment. A caller who waits for the first answer goes on waiting.
-func (q *Questions) Doubt(step kube.Step, answer Answer) {
+func (q *Questions) Doubt(step workload.Step, answer Answer) {
 	q.withQuestion(step, func(asked *question) { asked.answer = answer })
 }
 
 // Allowed reports whether the last answer for a step was to go on.
-func (q *Questions) Allowed(step kube.Step) bool { return q.Decision(step) == kube.Allow }
+func (q *Questions) Allowed(step workload.Step) bool { return q.Decision(step) == workload.Allow }
 
 // Decision returns the decision in the last answer for a step. It is empty if nobody waits there.
-func (q *Questions) Decision(step kube.Step) (decision string) {
+func (q *Questions) Decision(step workload.Step) (decision string) {
 	q.withQuestion(step, func(asked *question) { decision = asked.answer.Decision })
 	return decision
 }
 
 // End forgets a step at which nobody waits any more.
-func (q *Questions) End(step kube.Step) {
+func (q *Questions) End(step workload.Step) {
 	q.withQuestion(step, func(asked *question) {
 		asked.settle(Hold(core.Unverified, retryUnverified))
 		delete(q.byStep, step)

@@ -9,24 +9,24 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/core/quota"
-	"github.com/pullpace/pace/pacer/kube"
 )
 
 // Watch knows which AnalysisRuns wait, and notices Rollouts that go on past our gate. It is safe for concurrent use.
 type Watch struct {
-	bypassed func(kube.Bypass)
+	bypassed func(workload.Bypass)
 
 	mu   sync.Mutex
-	runs map[types.NamespacedName]kube.Run // those that are not completed
+	runs map[types.NamespacedName]workload.Run // those that are not completed
 	// bypasses learns of every change in its order: only the order shows how a Rollout went on.
-	bypasses *kube.Bypasses
+	bypasses *workload.Bypasses
 }
 
 // NewWatch returns a watch that has seen nothing. allowed reports whether we let a step go on. The watch calls
 // bypassed each time that a Rollout goes on past our gate.
-func NewWatch(allowed func(kube.Step) bool, bypassed func(kube.Bypass)) *Watch {
-	return &Watch{bypassed: bypassed, runs: map[types.NamespacedName]kube.Run{}, bypasses: kube.NewBypasses(allowed)}
+func NewWatch(allowed func(workload.Step) bool, bypassed func(workload.Bypass)) *Watch {
+	return &Watch{bypassed: bypassed, runs: map[types.NamespacedName]workload.Run{}, bypasses: workload.NewBypasses(allowed)}
 }
 
 // See takes in a Rollout or an AnalysisRun. gone says that it was deleted.
@@ -34,7 +34,7 @@ func (w *Watch) See(object *unstructured.Unstructured, gone bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	see := w.seeRun
-	if object.GetKind() == kube.RolloutKind {
+	if object.GetKind() == workload.RolloutKind {
 		see = w.seeRollout
 	}
 	for _, bypass := range see(object, gone) {
@@ -42,12 +42,12 @@ func (w *Watch) See(object *unstructured.Unstructured, gone bool) {
 	}
 }
 
-func (w *Watch) seeRollout(object *unstructured.Unstructured, gone bool) []kube.Bypass {
+func (w *Watch) seeRollout(object *unstructured.Unstructured, gone bool) []workload.Bypass {
 	if gone {
 		w.bypasses.RolloutGone(object.GetUID())
 		return nil
 	}
-	rollout, err := kube.ReadRollout(object)
+	rollout, err := workload.ReadRollout(object)
 	if err != nil {
 		log.Log.V(1).Info("Rollout not understood, so its steps are not paced", "rollout", client.ObjectKeyFromObject(object), "cause", err.Error())
 		return nil
@@ -55,8 +55,8 @@ func (w *Watch) seeRollout(object *unstructured.Unstructured, gone bool) []kube.
 	return w.bypasses.Rollout(rollout)
 }
 
-func (w *Watch) seeRun(object *unstructured.Unstructured, gone bool) []kube.Bypass {
-	run, ok := kube.ReadRun(object)
+func (w *Watch) seeRun(object *unstructured.Unstructured, gone bool) []workload.Bypass {
+	run, ok := workload.ReadRun(object)
 	if !ok {
 		return nil
 	}
@@ -70,7 +70,7 @@ func (w *Watch) seeRun(object *unstructured.Unstructured, gone bool) []kube.Bypa
 }
 
 // waiting returns since when an AnalysisRun waits at a step. It returns false if none is known.
-func (w *Watch) waiting(step kube.Step) (since time.Time, ok bool) {
+func (w *Watch) waiting(step workload.Step) (since time.Time, ok bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, run := range w.runs {

@@ -13,11 +13,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/ruleset"
+	"github.com/pullpace/pace/internal/kube/tracking"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/metrics"
 	"github.com/pullpace/pace/pacer/status"
 	"github.com/pullpace/pace/pacer/wording"
@@ -68,7 +71,7 @@ type releaser struct {
 type start struct {
 	// object gets the Event. For a step it is the Rollout.
 	object client.Object
-	step   kube.Step
+	step   workload.Step
 	// ids are the pods that the engine knows it by. A step has one for each pod that it will make.
 	ids     []core.PodID
 	release engine.Release
@@ -76,7 +79,7 @@ type start struct {
 	// together counts the pods of its group that start for the same reason, in this turn or the next ones.
 	together int
 	// preview is the replacement that the stand-in of a held deletion pulls for.
-	preview kube.Preview
+	preview ruleset.Preview
 	// created is the pre-pull pod that was made for the stand-in of a held deletion. nil: none can be made.
 	created *corev1.Pod
 	// testsQuota says that it is released only to find out whether an account that is reported as empty has quota.
@@ -88,7 +91,7 @@ type start struct {
 
 // choose returns what starts in this turn: everything that nobody may hold any more, excess nodes, and what the
 // decision releases. If that is more than the API server can take in time, the rest starts in the next turns.
-func (r *releaser) choose(d engine.Decision, excess []kube.NodeRelease) []*start {
+func (r *releaser) choose(d engine.Decision, excess []tracking.NodeRelease) []*start {
 	tracker, limit := r.engines.tracker, r.writes.Bound(math.MaxInt)
 	var starts []*start
 	chosen := map[core.PodID]bool{}
@@ -99,7 +102,7 @@ func (r *releaser) choose(d engine.Decision, excess []kube.NodeRelease) []*start
 		sharing := s.release.Count
 		s.ids = []core.PodID{id}
 		if step, ids, ok := tracker.StepOf(id); ok {
-			s.object, s.step, s.ids, sharing = tracker.RolloutOf(kube.OwnerOfStep(step)), step, ids, 1
+			s.object, s.step, s.ids, sharing = tracker.RolloutOf(workload.OwnerOfStep(step)), step, ids, 1
 		}
 		for _, id := range s.ids {
 			chosen[id] = true
@@ -111,15 +114,15 @@ func (r *releaser) choose(d engine.Decision, excess []kube.NodeRelease) []*start
 		starts = append(starts, &s)
 	}
 	for _, freed := range append(tracker.FreedNodes(), excess...) {
-		add(kube.NodePodID(freed.Node), start{object: freed.Node, release: engine.Release{Reason: freed.Reason}})
+		add(inspect.NodePodID(freed.Node), start{object: freed.Node, release: engine.Release{Reason: freed.Reason}})
 	}
 	for _, release := range d.Releases {
 		for _, node := range tracker.ChooseNodes(release) {
-			add(kube.NodePodID(node), start{object: node, release: release})
+			add(inspect.NodePodID(node), start{object: node, release: release})
 		}
 	}
 	for _, freed := range tracker.Freed() {
-		add(kube.PodID(freed.Pod), start{object: freed.Pod, release: engine.Release{Reason: freed.Reason}})
+		add(inspect.PodID(freed.Pod), start{object: freed.Pod, release: engine.Release{Reason: freed.Reason}})
 	}
 	together := map[groupReason]int{} // a group may have several releases, one for each node that its pods go to
 	for _, release := range d.Releases {
@@ -132,7 +135,7 @@ func (r *releaser) choose(d engine.Decision, excess []kube.NodeRelease) []*start
 		}
 		letting := r.destination(release)
 		for _, pod := range podsOf(release) {
-			add(kube.PodID(pod), start{object: pod, release: release, letting: letting, together: together[groupReason{release.Group, release.Reason}]})
+			add(inspect.PodID(pod), start{object: pod, release: release, letting: letting, together: together[groupReason{release.Group, release.Reason}]})
 		}
 	}
 	// Where holds are suspended, new pods pull without waiting, and would keep using the quota that held pods wait for.
@@ -205,7 +208,7 @@ func (r *releaser) release(ctx context.Context, starts []*start) int {
 func (r *releaser) write(ctx context.Context, s *start) error {
 	switch object := s.object.(type) {
 	case *corev1.Pod:
-		if kube.IsStandIn(object) {
+		if inspect.IsStandIn(object) {
 			return r.pullFirst(ctx, s, object)
 		}
 		return r.writer.releasePod(ctx, object, s.letting)
@@ -269,7 +272,7 @@ func (r *releaser) noteStarted(s *start) {
 	if pod, isPod := s.object.(*corev1.Pod); isPod {
 		r.suspensions.released(r.clock.Now(), pod)
 		r.explainer.Released(pod, reason)
-		r.restorer.spared[kube.OwnerOf(pod)] = s.release.Rest
+		r.restorer.spared[workload.OwnerOf(pod)] = s.release.Rest
 		return
 	}
 	now := r.clock.Now()

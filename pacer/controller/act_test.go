@@ -20,12 +20,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/status"
 	"github.com/pullpace/pace/test/shop"
 )
@@ -312,7 +312,7 @@ func TestAStepSaysWhyItCouldNotBeBooked(t *testing.T) {
 		}
 	}
 	a := b.ask("0")
-	if a.Decision != kube.Wait || a.Reason != core.ReleaseRefused || !strings.Contains(a.Message, "etcd has no leader") {
+	if a.Decision != workload.Wait || a.Reason != core.ReleaseRefused || !strings.Contains(a.Message, "etcd has no leader") {
 		t.Errorf("answer %+v, want to wait for ReleaseRefused with what was answered", a)
 	}
 }

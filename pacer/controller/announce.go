@@ -13,9 +13,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/recorder"
 
+	"github.com/pullpace/pace/internal/kube/tracking"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/status"
 	"github.com/pullpace/pace/pacer/wording"
 )
@@ -29,9 +30,9 @@ const crowdFor = time.Minute
 type announcer struct {
 	client  client.Client
 	events  recorder.EventRecorder
-	tracker *kube.Tracker
+	tracker *tracking.Tracker
 	// crowdedAt is when a crowd of each workload last started.
-	crowdedAt map[kube.Owner]time.Time
+	crowdedAt map[workload.Owner]time.Time
 	// warnedAt is when each group was last warned that it stays packed.
 	warnedAt map[core.GroupID]time.Time
 }
@@ -64,7 +65,7 @@ const warnAgainAfter = time.Hour
 // workloadOf returns the object on which a pod's owner looks for Events. For a kind that Pace does not watch, the pod's reference is
 // enough to address one.
 func (a *announcer) workloadOf(ctx context.Context, pod *corev1.Pod) client.Object {
-	if workload, _ := status.Find(ctx, a.client, a.tracker, kube.OwnerOf(pod)); workload != nil {
+	if workload, _ := status.Find(ctx, a.client, a.tracker, workload.OwnerOf(pod)); workload != nil {
 		return workload
 	}
 	owner := metav1.GetControllerOf(pod)
@@ -95,14 +96,14 @@ func (a *announcer) warnOfLastingPacking(ctx context.Context, now time.Time, s *
 
 // crowd names the pods of a workload that start for one reason.
 type crowd struct {
-	owner  kube.Owner
+	owner  workload.Owner
 	reason core.Reason
 }
 
 // crowd returns the crowd that a pod belongs to if there is one. It is zero for nodes and steps.
 func (s *start) crowd() crowd {
 	if pod, isPod := s.object.(*corev1.Pod); isPod {
-		return crowd{kube.OwnerOf(pod), s.release.Reason}
+		return crowd{workload.OwnerOf(pod), s.release.Reason}
 	}
 	return crowd{}
 }
@@ -117,7 +118,7 @@ func (a *announcer) announceCrowds(ctx context.Context, now time.Time, starts []
 			sizes[c] = max(sizes[c], len(crowds[c]), s.together)
 		}
 	}
-	maps.DeleteFunc(a.crowdedAt, func(_ kube.Owner, crowdedAt time.Time) bool { return now.Sub(crowdedAt) >= crowdFor })
+	maps.DeleteFunc(a.crowdedAt, func(_ workload.Owner, crowdedAt time.Time) bool { return now.Sub(crowdedAt) >= crowdFor })
 	maps.DeleteFunc(crowds, func(c crowd, _ []*start) bool {
 		return sizes[c] <= status.EachAtOnce && a.crowdedAt[c.owner].IsZero()
 	})

@@ -15,8 +15,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/core/engine"
-	"github.com/pullpace/pace/pacer/kube"
 )
 
 const (
@@ -48,7 +48,7 @@ type autoscalerWatch struct {
 
 	mu      sync.Mutex
 	urgent  bool
-	last    *kube.AutoscalerStatus // nil: no read has succeeded yet
+	last    *inspect.AutoscalerStatus // nil: no read has succeeded yet
 	triedAt time.Time
 	foundAt time.Time // when the ConfigMap last existed
 
@@ -74,11 +74,11 @@ func (w *autoscalerWatch) setUrgent(urgent bool) {
 }
 
 // status returns the last known status.
-func (w *autoscalerWatch) status() kube.AutoscalerStatus {
+func (w *autoscalerWatch) status() inspect.AutoscalerStatus {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.last == nil {
-		return kube.AutoscalerStatus{Runs: w.ranBefore()}
+		return inspect.AutoscalerStatus{Runs: w.ranBefore()}
 	}
 	return *w.last
 }
@@ -103,17 +103,17 @@ func (w *autoscalerWatch) readIfDue(ctx context.Context) {
 }
 
 // read looks for the status where it was last, and then beside the pods that seem to run cluster-autoscaler.
-func (w *autoscalerWatch) read(ctx context.Context) (status kube.AutoscalerStatus, err error) {
+func (w *autoscalerWatch) read(ctx context.Context) (status inspect.AutoscalerStatus, err error) {
 	w.mu.Lock()
 	last := w.last
 	w.mu.Unlock()
 	if last == nil { // the last leader may have found it
-		status, err = kube.ReadAutoscalerStatus(ctx, w.live)
+		status, err = inspect.ReadAutoscalerStatus(ctx, w.live)
 	} else {
-		status, err = kube.ReadAutoscalerStatusIn(ctx, w.live, metav1.NamespaceSystem)
+		status, err = inspect.ReadAutoscalerStatusIn(ctx, w.live, metav1.NamespaceSystem)
 	}
 	if !status.Runs && err == nil && last != nil && last.Runs && last.Namespace != metav1.NamespaceSystem {
-		status, err = kube.ReadAutoscalerStatusIn(ctx, w.live, last.Namespace)
+		status, err = inspect.ReadAutoscalerStatusIn(ctx, w.live, last.Namespace)
 	}
 	if status.Runs || err != nil {
 		return status, err
@@ -123,13 +123,13 @@ func (w *autoscalerWatch) read(ctx context.Context) (status kube.AutoscalerStatu
 			return status, err
 		}
 	}
-	return kube.AutoscalerStatus{}, nil
+	return inspect.AutoscalerStatus{}, nil
 }
 
 // readStatusOf returns the status in the namespace of a ServiceAccount, if that may update nodes as cluster-autoscaler must. A
 // tenant can name a pod and a ConfigMap like those of the autoscaler, but cannot grant itself that permission.
-func (w *autoscalerWatch) readStatusOf(ctx context.Context, account types.NamespacedName) (kube.AutoscalerStatus, error) {
-	status, err := kube.ReadAutoscalerStatusIn(ctx, w.live, account.Namespace)
+func (w *autoscalerWatch) readStatusOf(ctx context.Context, account types.NamespacedName) (inspect.AutoscalerStatus, error) {
+	status, err := inspect.ReadAutoscalerStatusIn(ctx, w.live, account.Namespace)
 	if !status.Runs {
 		return status, err
 	}
@@ -138,10 +138,10 @@ func (w *autoscalerWatch) readStatusOf(ctx context.Context, account types.Namesp
 		ResourceAttributes: &authorizationv1.ResourceAttributes{Verb: "update", Resource: "nodes"},
 	}}
 	if err := w.reviews.Create(ctx, review); err != nil {
-		return kube.AutoscalerStatus{}, fmt.Errorf("asking whether the ServiceAccount %s may update nodes: %w", account, err)
+		return inspect.AutoscalerStatus{}, fmt.Errorf("asking whether the ServiceAccount %s may update nodes: %w", account, err)
 	}
 	if !review.Status.Allowed {
-		return kube.AutoscalerStatus{}, nil
+		return inspect.AutoscalerStatus{}, nil
 	}
 	return status, nil
 }
@@ -180,7 +180,7 @@ func (w *autoscalerWatch) beginRead() bool {
 	return true
 }
 
-func (w *autoscalerWatch) store(status kube.AutoscalerStatus) {
+func (w *autoscalerWatch) store(status inspect.AutoscalerStatus) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if status.Runs {

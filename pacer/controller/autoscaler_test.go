@@ -13,8 +13,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/test/shop"
 )
 
@@ -90,7 +90,7 @@ func TestTheAutoscalerIsFoundOutsideKubeSystemButCannotBeForged(t *testing.T) {
 		if got := b.turn.autoscaler.status(); got.Namespace != trusted || got.Runs != (trusted != "") {
 			t.Errorf("the controller has the status %+v, want that in %q", got, trusted)
 		}
-		if got, err := kube.ReadAutoscalerStatus(t.Context(), b.client); err != nil || got.Namespace != trusted {
+		if got, err := inspect.ReadAutoscalerStatus(t.Context(), b.client); err != nil || got.Namespace != trusted {
 			t.Errorf("the plugin, the webhook and the next leader have the status %+v (%v), want that in %q", got, err, trusted)
 		}
 	}

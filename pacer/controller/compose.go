@@ -20,13 +20,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/recorder"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/argo"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/failsafe"
 	"github.com/pullpace/pace/pacer/heartbeat"
 	"github.com/pullpace/pace/pacer/internal/dryrun"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/metrics"
 	"github.com/pullpace/pace/pacer/prepull"
 	"github.com/pullpace/pace/pacer/readings"
@@ -170,7 +171,7 @@ func newTurn(c turnConfig) *Turn {
 	rights := &rights{client: c.client}
 	explainer := status.NewExplainer(c.client, c.events, c.clock)
 	orders := status.NewOrders(c.events, tracker.BudgetsOf)
-	announcer := &announcer{client: c.client, events: c.events, tracker: tracker, crowdedAt: map[kube.Owner]time.Time{}, warnedAt: map[core.GroupID]time.Time{}}
+	announcer := &announcer{client: c.client, events: c.events, tracker: tracker, crowdedAt: map[workload.Owner]time.Time{}, warnedAt: map[core.GroupID]time.Time{}}
 	suspensions := newSuspensions(c.client, c.events, c.metrics)
 	restorer := newRestorer(c.client, c.events, c.price, suspensions)
 	nodes := &nodeHolds{clock: c.clock, writer: writer, writes: writes, engines: engines, announcer: announcer, metrics: c.metrics,
@@ -184,7 +185,7 @@ func newTurn(c turnConfig) *Turn {
 		prober:     readings.NewProber(c.registries, c.metrics.Probed, c.clock.Now, feed.wake), hinter: newHinter(c.live, feed.wake),
 		inspector: &inspector{
 			preview: dryrun.Previewer{Client: c.client, Live: c.live}.Preview, probe: readings.NewFreshProbes(c.registries, c.client, c.clock.Now).Check,
-			wake: feed.wake, underWay: kube.Index[string, inspection, bool]{},
+			wake: feed.wake, underWay: inspect.Index[string, inspection, bool]{},
 		},
 		releaser: &releaser{clock: c.clock, writer: writer, writes: writes, engines: engines, restorer: restorer,
 			explainer: explainer, announcer: announcer, metrics: c.metrics, wake: feed.wake, rights: rights, suspensions: suspensions,
@@ -192,7 +193,7 @@ func newTurn(c turnConfig) *Turn {
 		nodes: nodes, restorer: restorer, suspensions: suspensions,
 		deletions: &deletions{
 			writer: writer, announcer: announcer, metrics: c.metrics, written: map[types.UID]lastWrite{}, unwritten: map[types.UID]bool{},
-			background: &backgroundWrites{wake: feed.wake, underWay: kube.Index[string, types.UID, bool]{}},
+			background: &backgroundWrites{wake: feed.wake, underWay: inspect.Index[string, types.UID, bool]{}},
 		},
 		evictor: evictor, disruption: newDisruption(c.client, c.events),
 		registries: &registries{client: c.client, logins: c.logins},

@@ -8,10 +8,12 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/tracking"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/feedback"
-	"github.com/pullpace/pace/pacer/kube"
 )
 
 // decisionVerbosity is the log level from which turns say what they released and held.
@@ -33,7 +35,7 @@ type loggedHold struct {
 }
 
 // turn logs the holds of a decision. started is the number of pods and nodes that the turn released.
-func (l *decisionLog) turn(ctx context.Context, tracker *kube.Tracker, d engine.Decision, started int) {
+func (l *decisionLog) turn(ctx context.Context, tracker *tracking.Tracker, d engine.Decision, started int) {
 	logger := log.FromContext(ctx).V(decisionVerbosity)
 	if !logger.Enabled() {
 		return
@@ -57,7 +59,7 @@ func (l *decisionLog) turn(ctx context.Context, tracker *kube.Tracker, d engine.
 }
 
 // entriesOf returns one entry for each node that a hold keeps tainted, or one entry for a group of pods.
-func entriesOf(tracker *kube.Tracker, hold engine.Hold) []loggedHold {
+func entriesOf(tracker *tracking.Tracker, hold engine.Hold) []loggedHold {
 	entry := loggedHold{group: hold.Group, reason: hold.Reason, account: hold.Account, count: hold.Count}
 	if !tracker.IsNodeGroup(hold.Group) {
 		return []loggedHold{entry}
@@ -71,7 +73,7 @@ func entriesOf(tracker *kube.Tracker, hold engine.Hold) []loggedHold {
 	return entries
 }
 
-func logHold(logger logr.Logger, tracker *kube.Tracker, hold engine.Hold, entry loggedHold) {
+func logHold(logger logr.Logger, tracker *tracking.Tracker, hold engine.Hold, entry loggedHold) {
 	group, _ := tracker.Group(hold.Group)
 	if !hold.Expected.IsZero() {
 		logger = logger.WithValues("expectedFrom", hold.Expected.From, "expectedTo", hold.Expected.To)
@@ -85,27 +87,27 @@ func logRelease(logger logr.Logger, s *start) {
 	if !logger.Enabled() {
 		return
 	}
-	var workload, pod string
+	var owner, pod string
 	node := string(s.release.Node)
 	switch object := s.object.(type) {
 	case *corev1.Pod:
-		workload = kube.OwnerOf(object).String()
+		owner = workload.OwnerOf(object).String()
 		pod = object.Namespace + "/" + object.Name
 	case *corev1.Node:
 		node = object.Name
 	default:
-		workload = kube.OwnerOfStep(s.step).String()
+		owner = workload.OwnerOfStep(s.step).String()
 	}
 	var accounts []string
 	for _, cost := range s.release.Cost {
 		accounts = append(accounts, string(cost.Account))
 	}
-	logger.Info("released", "decision", s.letting.Mark.Decision, "workload", workload, "account", strings.Join(accounts, ","),
+	logger.Info("released", "decision", s.letting.Mark.Decision, "workload", owner, "account", strings.Join(accounts, ","),
 		"node", node, "reason", s.release.Reason, "pod", pod, "count", len(s.ids))
 }
 
 // logThrottled logs the pulls among the events that a paced registry answered with 429.
-func logThrottled(ctx context.Context, tracker *kube.Tracker, events []engine.Event) {
+func logThrottled(ctx context.Context, tracker *tracking.Tracker, events []engine.Event) {
 	var nodes map[core.PodID]string
 	for _, event := range events {
 		failed := event.Failed
@@ -122,10 +124,10 @@ func logThrottled(ctx context.Context, tracker *kube.Tracker, events []engine.Ev
 	}
 }
 
-func nodesOfFailingPods(tracker *kube.Tracker) map[core.PodID]string {
+func nodesOfFailingPods(tracker *tracking.Tracker) map[core.PodID]string {
 	nodes := map[core.PodID]string{}
 	for _, pull := range tracker.FailingPulls() {
-		nodes[kube.PodID(pull.Pod)] = pull.Pod.Spec.NodeName
+		nodes[inspect.PodID(pull.Pod)] = pull.Pod.Spec.NodeName
 	}
 	return nodes
 }

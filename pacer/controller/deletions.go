@@ -17,6 +17,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/ruleset"
+	"github.com/pullpace/pace/internal/kube/tracking"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/pullpod"
 	"github.com/pullpace/pace/internal/refusal"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
@@ -26,7 +30,6 @@ import (
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/internal/dryrun"
 	"github.com/pullpace/pace/pacer/internal/marks"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/metrics"
 	"github.com/pullpace/pace/pacer/status"
 	"github.com/pullpace/pace/pacer/wording"
@@ -56,7 +59,7 @@ type deletions struct {
 	written    map[types.UID]lastWrite
 	// unwritten has the pods whose hold has ended, and whose marks could not be changed. The value says that the deletion is released.
 	unwritten map[types.UID]bool
-	last      kube.Deletions // as of the last turn
+	last      tracking.Deletions // as of the last turn
 }
 
 // lastWrite is the version of a pod for which something was written.
@@ -66,7 +69,7 @@ type lastWrite struct {
 }
 
 // settle begins to carry out what the tracker found. What fails or finds no room is found again in a later turn.
-func (d *deletions) settle(ctx context.Context, now time.Time, held kube.Deletions) {
+func (d *deletions) settle(ctx context.Context, now time.Time, held tracking.Deletions) {
 	for _, failing := range held.Failing {
 		if !slices.ContainsFunc(d.last.Failing, failing.IsAbout) {
 			d.warnOfFailure(ctx, failing)
@@ -115,13 +118,13 @@ func (d *deletions) writePod(ctx context.Context, now time.Time, pod *corev1.Pod
 	}
 }
 
-func endsHold(change kube.MarkChange) bool {
+func endsHold(change tracking.MarkChange) bool {
 	return gate.Kept(change.Pod) && (change.Mark.State == "" || change.Mark.State == v1alpha1.DeletionReleased)
 }
 
 // noteUnwritten takes in that a mark could not be written. If that would have ended a hold, the webhook learns of the release from the
 // heartbeat. The API server's own policy reads only the pod, so a person may have to help.
-func (d *deletions) noteUnwritten(change kube.MarkChange, err error) {
+func (d *deletions) noteUnwritten(change tracking.MarkChange, err error) {
 	pod := change.Pod
 	awaitsWebhook := change.HasGatedReplacement && !refusal.IsFinal(err)
 	if _, known := d.unwritten[pod.UID]; known || awaitsWebhook || !endsHold(change) || len(d.unwritten) >= maxUnwritten {
@@ -155,7 +158,7 @@ func (d *deletions) wake(ctx context.Context, now time.Time, set *appsv1.Replica
 }
 
 // writeMark changes the mark of a pod, unless somebody else has changed it meanwhile.
-func (d *deletions) writeMark(ctx context.Context, change kube.MarkChange) error {
+func (d *deletions) writeMark(ctx context.Context, change tracking.MarkChange) error {
 	doing := "marking pod " + client.ObjectKeyFromObject(change.Pod).String()
 	writer := marks.Writer{Pods: d.writer.client, Status: d.writer.client.Status(), UpdateWithin: markUpdateWithin}
 	if change.HasGatedReplacement { // while updates get no answer, the old pod would go and the new one could not start
@@ -171,7 +174,7 @@ func (d *deletions) writeMark(ctx context.Context, change kube.MarkChange) error
 }
 
 // withMark returns a copy of a pod with its next mark.
-func withMark(pod *corev1.Pod, change kube.MarkChange) *corev1.Pod {
+func withMark(pod *corev1.Pod, change tracking.MarkChange) *corev1.Pod {
 	pod = pod.DeepCopy()
 	switch change.Mark.State {
 	case "":
@@ -187,7 +190,7 @@ func withMark(pod *corev1.Pod, change kube.MarkChange) *corev1.Pod {
 	return pod
 }
 
-func holdReason(change kube.MarkChange) string {
+func holdReason(change tracking.MarkChange) string {
 	switch mark, f := change.Mark, change.Failure; {
 	case mark.State == v1alpha1.DeletionQueued:
 		return wording.QueuedDeletion(mark.Risk)
@@ -202,15 +205,15 @@ func holdReason(change kube.MarkChange) string {
 	}
 }
 
-func imageOf(f kube.PullFailure) string { return cmp.Or(string(f.Image), "an image") }
+func imageOf(f inspect.PullFailure) string { return cmp.Or(string(f.Image), "an image") }
 
-func causeOf(f kube.PullFailure) string {
+func causeOf(f inspect.PullFailure) string {
 	return feedback.Evidence{Failure: f.Failure, Image: f.Image, Host: f.Host}.Judge().Cause
 }
 
-func (d *deletions) warnOfFailure(ctx context.Context, f kube.FailingReplacement) {
-	if workload, _ := status.Find(ctx, d.announcer.client, d.announcer.tracker, f.Owner); workload != nil {
-		name := kube.KindOf(f.Owner.Kind).Short + "/" + f.Owner.Name
+func (d *deletions) warnOfFailure(ctx context.Context, f tracking.FailingReplacement) {
+	if object, _ := status.Find(ctx, d.announcer.client, d.announcer.tracker, f.Owner); object != nil {
+		name := workload.KindOf(f.Owner.Kind).Short + "/" + f.Owner.Name
 		var note string
 		action := "Hold"
 		switch {
@@ -228,14 +231,14 @@ func (d *deletions) warnOfFailure(ctx context.Context, f kube.FailingReplacement
 		default:
 			note = wording.FailingDrain(string(f.Drained), string(f.Node), imageOf(f.Failure), causeOf(f.Failure))
 		}
-		d.announcer.events.Eventf(workload, nil, corev1.EventTypeWarning, reasonReplacementFailing, action, "%s", note)
+		d.announcer.events.Eventf(object, nil, corev1.EventTypeWarning, reasonReplacementFailing, action, "%s", note)
 	}
 }
 
 // pullsFirst reports whether what starts is the pull for a held deletion.
 func (s *start) pullsFirst() bool {
 	pod, isPod := s.object.(*corev1.Pod)
-	return isPod && kube.IsStandIn(pod)
+	return isPod && inspect.IsStandIn(pod)
 }
 
 // testsQuota reports whether a release is an attempt on an account that the registry reports as empty.
@@ -253,14 +256,14 @@ func (r *releaser) pullFirst(ctx context.Context, s *start, standIn *corev1.Pod)
 	}
 	obstacle := s.preview.NoPrePull
 	if obstacle == "" {
-		pod := s.preview.Form.Apply(kube.PrePullPod(standIn, s.letting.Mark))
+		pod := s.preview.Form.Apply(inspect.PrePullPod(standIn, s.letting.Mark))
 		created, err := pullpod.CreateUrgent(ctx, client.WithFieldOwner(r.writer.client, v1alpha1.FieldManager), pod)
 		switch {
 		case refusal.IsFinal(err):
 			obstacle = "the pre-pull pod was rejected: " + err.Error()
 		case err != nil:
 			return fmt.Errorf("creating a pre-pull pod: %w", err)
-		case !kube.PullsAlike(&created.Spec, &standIn.Spec):
+		case !ruleset.PullsAlike(&created.Spec, &standIn.Spec):
 			obstacle = dryrun.Unfaithful // no hold waits for the pod, so it is deleted
 		default:
 			s.created = created

@@ -18,11 +18,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/test/shop"
 )
 
@@ -36,10 +37,10 @@ const (
 )
 
 // keptPod returns a pod as the webhook leaves it when it denies its deletion for two hours.
-func keptPod(workload, owner client.Object, i int, node string) *corev1.Pod {
+func keptPod(object, owner client.Object, i int, node string) *corev1.Pod {
 	pod := shop.OutdatedPod(owner, i, node)
-	template, _ := kube.TemplateOf(workload)
-	gate.Keep(pod, v1alpha1.DeletionMark{Revision: kube.Digest(template), Since: shop.Start, State: queued}, shop.Start.Add(2*time.Hour), "Queued: -")
+	template, _ := workload.TemplateOf(object)
+	gate.Keep(pod, v1alpha1.DeletionMark{Revision: inspect.Digest(template), Since: shop.Start, State: queued}, shop.Start.Add(2*time.Hour), "Queued: -")
 	return pod
 }
 
@@ -57,7 +58,7 @@ func benchWithPullers(t *testing.T, reject error, objects ...client.Object) *ben
 	var created atomic.Int32
 	funcs := interceptor.Funcs{
 		Create: func(ctx context.Context, c client.WithWatch, o client.Object, options ...client.CreateOption) error {
-			if pod, isPod := o.(*corev1.Pod); isPod && kube.PullsFirst(pod) {
+			if pod, isPod := o.(*corev1.Pod); isPod && inspect.PullsFirst(pod) {
 				if reject != nil {
 					return reject
 				}
@@ -103,7 +104,7 @@ func (b *bench) wantStates(when string, pods []*corev1.Pod, want ...v1alpha1.Del
 
 func (b *bench) pullers() (pods []*corev1.Pod) {
 	for _, object := range b.list(&corev1.Pod{}) {
-		if pod := object.(*corev1.Pod); kube.PullsFirst(pod) {
+		if pod := object.(*corev1.Pod); inspect.PullsFirst(pod) {
 			pods = append(pods, pod)
 		}
 	}

@@ -17,12 +17,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/recorder"
 
+	"github.com/pullpace/pace/internal/kube/estimate"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/intake"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/wording"
 )
 
@@ -44,13 +44,13 @@ type disruption struct {
 	// These are by name of the NodePool.
 	writtenAt map[string]time.Time
 	refused   map[string]bool // the API server refused the last write
-	quotes    map[string]kube.NodesQuote
+	quotes    map[string]estimate.NodesQuote
 
 	outages map[core.AccountID]intake.Outage
 }
 
 func newDisruption(c client.Client, events recorder.EventRecorder) *disruption {
-	return &disruption{client: c, events: events, writtenAt: map[string]time.Time{}, refused: map[string]bool{}, quotes: map[string]kube.NodesQuote{}}
+	return &disruption{client: c, events: events, writtenAt: map[string]time.Time{}, refused: map[string]bool{}, quotes: map[string]estimate.NodesQuote{}}
 }
 
 // settle bounds each NodePool by the units that are left after a decision. pullPrice returns what a pull costs.

@@ -15,15 +15,15 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/test/shop"
 )
 
 func makeNodePool() *unstructured.Unstructured {
 	u := &unstructured.Unstructured{Object: map[string]any{"spec": map[string]any{
 		"disruption": map[string]any{"budgets": []any{map[string]any{"nodes": "10%"}}}}}}
-	u.SetGroupVersionKind(kube.NodePoolKind())
+	u.SetGroupVersionKind(inspect.NodePoolKind())
 	u.SetName("general")
 	return u
 }
@@ -92,7 +92,7 @@ func TestOnlyAsManyNodesAreReplacedAsTheLimitPaysFor(t *testing.T) {
 	objects := []client.Object{shop.Namespace(nil), policy, shop.Budget(5), agentDaemonSet(), makeNodePool()}
 	for i := range 6 {
 		n := oldNode(fmt.Sprint("n", i))
-		n.Labels[kube.LabelNodePool] = "general"
+		n.Labels[inspect.LabelNodePool] = "general"
 		n.Status.Images = nil
 		p := shop.Pod(i + 1)
 		p.Spec.SchedulingGates, p.Spec.NodeName, p.Status.Phase = nil, n.Name, corev1.PodRunning

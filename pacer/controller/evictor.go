@@ -14,10 +14,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/recorder"
 
+	"github.com/pullpace/pace/internal/kube/tracking"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/metrics"
 	"github.com/pullpace/pace/pacer/wording"
 )
@@ -58,8 +58,8 @@ type evictor struct {
 	client  client.Client
 	events  recorder.EventRecorder
 	metrics *metrics.Metrics
-	tracker *kube.Tracker // only for start, which runs in a turn
-	wake    func()        // asks for another turn soon
+	tracker *tracking.Tracker // only for start, which runs in a turn
+	wake    func()            // asks for another turn soon
 	running sync.WaitGroup
 
 	mu       sync.Mutex
@@ -67,7 +67,7 @@ type evictor struct {
 	failures []engine.Event // for the next turn
 }
 
-func newEvictor(c client.Client, events recorder.EventRecorder, metrics *metrics.Metrics, tracker *kube.Tracker, wake func()) *evictor {
+func newEvictor(c client.Client, events recorder.EventRecorder, metrics *metrics.Metrics, tracker *tracking.Tracker, wake func()) *evictor {
 	return &evictor{client: c, events: events, metrics: metrics, tracker: tracker, wake: wake, inFlight: map[core.PodID]bool{}}
 }
 

@@ -15,12 +15,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/internal/refusal"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/test/shop"
 )
 
@@ -226,7 +226,7 @@ func TestARejectedReplacementIsReportedAndEndsWithTheRejection(t *testing.T) {
 	pod := keptPod(db, db, 2, "c")
 	b := pullFirstBench(t, 10, nil, db, pod)
 	accepting := b.turn.inspector.preview
-	b.turn.inspector.preview = func(_ context.Context, request kube.PreviewRequest) (kube.Preview, error) {
+	b.turn.inspector.preview = func(_ context.Context, request ruleset.PreviewRequest) (ruleset.Preview, error) {
 		preview := request.Guess()
 		preview.Rejection = "no such ServiceAccount"
 		return preview, nil

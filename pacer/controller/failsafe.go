@@ -9,11 +9,11 @@ import (
 	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/failsafe"
 	"github.com/pullpace/pace/pacer/heartbeat"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/metrics"
 )
 
@@ -34,7 +34,7 @@ func (w *watchdog) NeedLeaderElection() bool { return false }
 
 // Start watches until ctx ends. It implements manager.Runnable.
 func (w *watchdog) Start(ctx context.Context) error {
-	return kube.Repeat(ctx, time.Second, "heartbeat not read, or expired hold not ended", w.look)
+	return inspect.Repeat(ctx, time.Second, "heartbeat not read, or expired hold not ended", w.look)
 }
 
 // look reads the heartbeat and ends one expired hold if turns do not complete. One a second is enough: if all ended at

@@ -12,11 +12,12 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/packed"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/status"
 )
 
@@ -52,7 +53,7 @@ type change struct {
 func newFeed() *feed {
 	place := map[string]int{}
 	for i, kind := range changeOrder() {
-		place[kube.KindName(kind)] = i
+		place[workload.KindName(kind)] = i
 	}
 	return &feed{place: place, changes: map[changeKey]change{}, signal: make(chan struct{}, 1)}
 }
@@ -74,7 +75,7 @@ func (f *feed) see(before, after client.Object) {
 }
 
 func (f *feed) put(object client.Object, gone bool) {
-	key := changeKey{kind: kube.KindName(object), namespace: object.GetNamespace(), name: object.GetName()}
+	key := changeKey{kind: workload.KindName(object), namespace: object.GetNamespace(), name: object.GetName()}
 	next := change{changeKey: key, object: object, gone: gone}
 	if pod, isPod := packed.RefOf(object); isPod {
 		next.uid = string(object.GetUID())
@@ -141,7 +142,7 @@ func (f *feed) take() []change {
 func withLastStates(changes []change) []change {
 	out := make([]change, 0, len(changes))
 	for _, c := range changes {
-		if pod, isPod := packed.RefOf(c.object); isPod && c.gone && kube.OnlyPulls(pod.Unpack()) && kube.Started(pod.Unpack()) {
+		if pod, isPod := packed.RefOf(c.object); isPod && c.gone && inspect.OnlyPulls(pod.Unpack()) && inspect.Started(pod.Unpack()) {
 			out = append(out, change{changeKey: c.changeKey, object: c.object})
 		}
 		out = append(out, c)

@@ -6,15 +6,15 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/test/shop"
 )
 
 func TestATurnSeesThePullOfAPrePullPodThatIsAlreadyDeleted(t *testing.T) {
 	t.Parallel()
 	pulling := shop.Pod(1)
-	pulling.OwnerReferences = []metav1.OwnerReference{{APIVersion: v1alpha1.GroupVersion().String(), Kind: kube.PrePullKind, Controller: new(true)}}
+	pulling.OwnerReferences = []metav1.OwnerReference{{APIVersion: v1alpha1.GroupVersion().String(), Kind: inspect.PrePullKind, Controller: new(true)}}
 	pulled := pulling.DeepCopy()
 	pulled.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: pulled.Spec.Containers[0].Name, ImageID: "sha256:1"}}
 	f := newFeed()

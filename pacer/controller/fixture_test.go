@@ -21,12 +21,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/pullpace/pace/internal/kube/tracking"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/argo"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/metrics"
 	"github.com/pullpace/pace/pacer/readings"
 	"github.com/pullpace/pace/pacer/registry"
@@ -51,7 +51,7 @@ type bench struct {
 	rollouts *argo.Watch
 	trace    *tape.Tape
 	metrics  *prometheus.Registry
-	trimmer  *kube.Trimmer
+	trimmer  *tracking.Trimmer
 }
 
 // missingImage is how a registry says that it has no such image.
@@ -124,7 +124,7 @@ func startBenchWith(t *testing.T, c client.WithWatch, clk *clocktesting.FakeCloc
 	turn.releaser.writing.giveUp = func() <-chan time.Time { return nil } // real time does not count
 	turn.rights.client, turn.budgets.Client = allowing{c}, allowing{c}
 	rollouts := argo.NewWatch(turn.steps.questions.Allowed, m.Bypassed)
-	b := &bench{t: t, turn: turn, client: c, clock: clk, events: recorder, registry: registry, trace: trace, metrics: metricsRegistry, trimmer: kube.NewTrimmer(),
+	b := &bench{t: t, turn: turn, client: c, clock: clk, events: recorder, registry: registry, trace: trace, metrics: metricsRegistry, trimmer: tracking.NewTrimmer(),
 		rollouts: rollouts, gate: argo.NewGate(turn.steps.questions, rollouts, c, m.GateAnswered)}
 	t.Cleanup(b.playBack)
 	b.see()

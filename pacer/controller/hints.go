@@ -11,7 +11,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
-	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/tracking"
 )
 
 // Pace reads the Events of few pods, and directly: a cache of all Events in a cluster costs more than that.
@@ -28,11 +29,11 @@ type hinter struct {
 	limiter *rate.Limiter
 	running sync.WaitGroup
 	// hints wait for the next turn. If it is full, further hints are dropped.
-	hints chan kube.Hint
+	hints chan tracking.Hint
 }
 
 func newHinter(live client.Reader, wake func()) *hinter {
-	return &hinter{live: live, wake: wake, limiter: rate.NewLimiter(hintsPerSecond, hintsAtOnce), hints: make(chan kube.Hint, 100)}
+	return &hinter{live: live, wake: wake, limiter: rate.NewLimiter(hintsPerSecond, hintsAtOnce), hints: make(chan tracking.Hint, 100)}
 }
 
 // ask reads the Events of some pods in the background.
@@ -62,22 +63,22 @@ func (h *hinter) ask(ctx context.Context, pods []*corev1.Pod) {
 }
 
 // read returns the newest Event about a failed pull for each container of a pod.
-func (h *hinter) read(ctx context.Context, pod *corev1.Pod) ([]kube.Hint, error) {
+func (h *hinter) read(ctx context.Context, pod *corev1.Pod) ([]tracking.Hint, error) {
 	var events corev1.EventList
 	if err := h.live.List(ctx, &events, client.InNamespace(pod.Namespace), client.MatchingFields{"involvedObject.uid": string(pod.UID)}); err != nil {
 		return nil, fmt.Errorf("listing events: %w", err)
 	}
 	slices.SortStableFunc(events.Items, func(a, b corev1.Event) int {
-		_, lastA := kube.EventTimes(&a)
-		_, lastB := kube.EventTimes(&b)
+		_, lastA := inspect.EventTimes(&a)
+		_, lastB := inspect.EventTimes(&b)
 		return lastB.Compare(lastA)
 	})
-	var hints []kube.Hint
+	var hints []tracking.Hint
 	for _, event := range events.Items {
-		container := kube.ContainerIn(event.InvolvedObject.FieldPath)
-		known := slices.ContainsFunc(hints, func(hint kube.Hint) bool { return hint.Container == container })
-		if _, failed := kube.FailedPull(event.Reason, event.Message); failed && !known && container != "" {
-			hints = append(hints, kube.Hint{Pod: kube.PodID(pod), Container: container, Message: event.Message})
+		container := inspect.ContainerIn(event.InvolvedObject.FieldPath)
+		known := slices.ContainsFunc(hints, func(hint tracking.Hint) bool { return hint.Container == container })
+		if _, failed := inspect.FailedPull(event.Reason, event.Message); failed && !known && container != "" {
+			hints = append(hints, tracking.Hint{Pod: inspect.PodID(pod), Container: container, Message: event.Message})
 		}
 	}
 	return hints, nil

@@ -7,7 +7,9 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
-	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/ruleset"
+	"github.com/pullpace/pace/internal/kube/tracking"
 )
 
 const (
@@ -19,11 +21,11 @@ const (
 // inspector asks the API server and the registries about the replacements of kept pods. Both may be slow, so it works beside the
 // turns. Only the turn calls it.
 type inspector struct {
-	preview func(context.Context, kube.PreviewRequest) (kube.Preview, error)
-	probe   func(context.Context, kube.ProbeRequest) (kube.ProbeResult, error)
+	preview func(context.Context, ruleset.PreviewRequest) (ruleset.Preview, error)
+	probe   func(context.Context, tracking.ProbeRequest) (tracking.ProbeResult, error)
 	wake    func()
 
-	underWay kube.Index[string, inspection, bool] // by namespace
+	underWay inspect.Index[string, inspection, bool] // by namespace
 	running  sync.WaitGroup
 
 	mu      sync.Mutex
@@ -32,20 +34,20 @@ type inspector struct {
 
 // inspection is a dry run or a probe.
 type inspection struct {
-	key     kube.ReplacementKey
+	key     ruleset.ReplacementKey
 	isProbe bool
 }
 
 type inspectionAnswer struct {
 	question inspection
-	preview  kube.Preview
-	probe    kube.ProbeResult
+	preview  ruleset.Preview
+	probe    tracking.ProbeResult
 	err      error
 }
 
 // ask begins the inspections that are not under way. The tracker repeats those for which there is no room. Dry runs need the
 // permission to pre-pull.
-func (i *inspector) ask(ctx context.Context, held kube.Deletions, mayPrePull bool) {
+func (i *inspector) ask(ctx context.Context, held tracking.Deletions, mayPrePull bool) {
 	for _, request := range held.Previews {
 		i.begin(ctx, inspection{key: request.Key}, func(ctx context.Context, answer *inspectionAnswer) {
 			if mayPrePull {
@@ -81,7 +83,7 @@ func (i *inspector) begin(ctx context.Context, question inspection, inspect func
 }
 
 // tell passes on the answers that have arrived.
-func (i *inspector) tell(ctx context.Context, now time.Time, tracker *kube.Tracker) {
+func (i *inspector) tell(ctx context.Context, now time.Time, tracker *tracking.Tracker) {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	for _, answer := range i.answers {

@@ -13,10 +13,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/test/shop"
 )
 
@@ -123,7 +123,7 @@ func makeOutageBench(t *testing.T, downFor time.Duration, learn bool) *bench {
 		Conditions: []metav1.Condition{{Type: "Flowing", Status: "False", Reason: "BreakerOpen", LastTransitionTime: metav1.NewTime(shop.Start.Add(-downFor))}},
 	}
 	node := oldNode("a")
-	node.Labels[kube.LabelNodePool] = "general"
+	node.Labels[inspect.LabelNodePool] = "general"
 	pod := shop.Pod(1)
 	pod.Spec.SchedulingGates = nil
 	pod.Spec.NodeName = node.Name

@@ -11,11 +11,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/tracking"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/wording"
 )
 
@@ -24,8 +25,8 @@ import (
 func (r *releaser) requestNodes(ctx context.Context, d engine.Decision) {
 	tracker := r.engines.tracker
 	unseen := map[core.PodID]string{}
-	requests := slices.DeleteFunc(tracker.NodeRequests(d), func(request kube.NodeRequest) bool {
-		id := kube.PodID(request.Pod)
+	requests := slices.DeleteFunc(tracker.NodeRequests(d), func(request tracking.NodeRequest) bool {
+		id := inspect.PodID(request.Pod)
 		version, written := r.unseenMarks[id]
 		if written = written && version == request.Pod.ResourceVersion; written {
 			unseen[id] = version
@@ -45,7 +46,7 @@ func (r *releaser) requestNodes(ctx context.Context, d engine.Decision) {
 		switch err := errs[i]; {
 		case !tried[i]:
 		case err == nil, apierrors.IsConflict(err), apierrors.IsNotFound(err):
-			unseen[kube.PodID(request.Pod)] = request.Pod.ResourceVersion
+			unseen[inspect.PodID(request.Pod)] = request.Pod.ResourceVersion
 		case isRefusal(err):
 			if events := tracker.NodeRequestRefused(request.Group); len(events) > 0 {
 				r.engines.observe(r.clock.Now(), events...)
@@ -61,7 +62,7 @@ func (r *releaser) requestNodes(ctx context.Context, d engine.Decision) {
 
 // requestNode writes one mark, unless the pod has changed: it may have lost its gate. The patch is strategic, because cached pods
 // lack the conditions of others.
-func (w *writer) requestNode(ctx context.Context, request kube.NodeRequest, now time.Time) error {
+func (w *writer) requestNode(ctx context.Context, request tracking.NodeRequest, now time.Time) error {
 	next := request.Pod.DeepCopy()
 	gate.RequestNode(next, request.Mark, now)
 	unchanged := client.StrategicMergeFrom(request.Pod, client.MergeFromWithOptimisticLock{})

@@ -16,12 +16,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/pullpace/pace/internal/kube/tracking"
 	"github.com/pullpace/pace/internal/refusal"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/metrics"
 	"github.com/pullpace/pace/pacer/wording"
 )
@@ -50,12 +50,12 @@ type nodeHolds struct {
 
 // hold holds the new nodes that a decision does not release. Those that there is no time for are looked at
 // again in the next turn. excess are held nodes that the cluster cannot spare: they must be released.
-func (h *nodeHolds) hold(ctx context.Context, d engine.Decision) (excess []kube.NodeRelease) {
+func (h *nodeHolds) hold(ctx context.Context, d engine.Decision) (excess []tracking.NodeRelease) {
 	tracker, now := h.engines.tracker, h.clock.Now()
 	waiting, needed := tracker.Waiting(d)
 	for _, next := range needed {
 		if gate.NodeHeld(next.Node) {
-			excess = append(excess, kube.NodeRelease{Node: next.Node, Reason: core.Excluded})
+			excess = append(excess, tracking.NodeRelease{Node: next.Node, Reason: core.Excluded})
 			continue
 		}
 		h.engines.observe(now, tracker.ExemptNode(now, next.Node, core.Excluded)...)

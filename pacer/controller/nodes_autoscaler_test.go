@@ -12,11 +12,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/pullpace/pace/internal/kube/tracking"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/feedback"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/status"
 	"github.com/pullpace/pace/test/shop"
 )
@@ -32,7 +32,7 @@ func systemPod(t *testing.T, namespace, name, image string, command ...string) *
 	p := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name, UID: types.UID(name)}}
 	p.Spec.NodeName = "old-0"
 	p.Spec.Containers = []corev1.Container{{Name: "main", Image: image, Command: command[:min(len(command), 1)], Args: command[min(len(command), 1):]}}
-	if _, err := kube.NewTrimmer().Pod(p); err != nil {
+	if _, err := tracking.NewTrimmer().Pod(p); err != nil {
 		t.Fatal(err)
 	}
 	return p

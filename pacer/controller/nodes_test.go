@@ -18,10 +18,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/test/shop"
 )
 
@@ -77,7 +77,7 @@ func newNode(name string, edit ...func(*corev1.Node)) *corev1.Node {
 func registersHeld(n *corev1.Node) { n.Spec.Taints = append(n.Spec.Taints, heldTaint()) }
 
 func inPool(name string) func(*corev1.Node) {
-	return func(n *corev1.Node) { n.Labels[kube.LabelNodePool] = name }
+	return func(n *corev1.Node) { n.Labels[inspect.LabelNodePool] = name }
 }
 
 // scaleUp returns a cluster with four old nodes, some more objects, and a limit in pulls a minute.

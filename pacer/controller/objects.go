@@ -10,28 +10,31 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/ruleset"
+	"github.com/pullpace/pace/internal/kube/tracking"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/packed"
 	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
-	"github.com/pullpace/pace/pacer/kube"
 )
 
 // objects are the objects of the cluster that a turn knows: those in the tracker, and a few more.
 type objects struct {
-	tracker *kube.Tracker
+	tracker *tracking.Tracker
 	// These are by name.
 	budgets   map[string]*v1alpha1.PullBudget
 	policies  map[string]*v1alpha1.PacePolicy
 	nodePools map[string]*unstructured.Unstructured // Karpenter's
 	// rules are made of budgets and policies.
-	rules        *kube.Rules
+	rules        *ruleset.Rules
 	installation pullfirst.Installation
 }
 
 func newObjects() *objects {
-	return &objects{tracker: kube.NewTracker(), rules: &kube.Rules{}, budgets: map[string]*v1alpha1.PullBudget{}, policies: map[string]*v1alpha1.PacePolicy{}, nodePools: map[string]*unstructured.Unstructured{}}
+	return &objects{tracker: tracking.NewTracker(), rules: &ruleset.Rules{}, budgets: map[string]*v1alpha1.PullBudget{}, policies: map[string]*v1alpha1.PacePolicy{}, nodePools: map[string]*unstructured.Unstructured{}}
 }
 
 // budgetOf returns the PullBudget that declares an account, or nil if that is gone.
@@ -47,7 +50,7 @@ func (o *objects) observe(now time.Time, changes []change) (events []engine.Even
 		if !rulesChanged {
 			return
 		}
-		o.rules, _ = kube.NewRules(values(o.budgets), values(o.policies)) // their status tells what is invalid
+		o.rules, _ = ruleset.NewRules(values(o.budgets), values(o.policies)) // their status tells what is invalid
 		o.rules = o.rules.Installed(o.installation)
 		events, rulesChanged = append(events, o.tracker.Rules(o.rules)...), false
 	}
@@ -89,7 +92,7 @@ func update[T client.Object](known map[string]T, object T, gone bool) bool {
 func mayRuleAnew(before, after client.Object) bool {
 	changed := func(order string) bool { return before.GetAnnotations()[order] != after.GetAnnotations()[order] }
 	return before.GetGeneration() != after.GetGeneration() || changed(v1alpha1.AnnotationPaused) || changed(v1alpha1.AnnotationResumed) ||
-		kube.SelectsOtherPods(before, after)
+		ruleset.SelectsOtherPods(before, after)
 }
 
 func (o *objects) observeObject(now time.Time, c change) []engine.Event {
@@ -150,19 +153,19 @@ func (o *objects) observeOptional(now time.Time, c change, object *unstructured.
 		return o.tracker.Run(now, run, c.gone)
 	}
 	switch kind := object.GetKind(); {
-	case kind == kube.RolloutKind && c.gone:
+	case kind == workload.RolloutKind && c.gone:
 		return o.tracker.RolloutGone(object.GetNamespace(), object.GetName())
-	case kind == kube.RolloutKind:
+	case kind == workload.RolloutKind:
 		return o.tracker.Rollout(now, object)
-	case kind == kube.NodePoolKind().Kind && c.gone:
+	case kind == inspect.NodePoolKind().Kind && c.gone:
 		delete(o.nodePools, object.GetName())
 		return o.tracker.NodePoolGone(now, object.GetName())
-	case kind == kube.NodePoolKind().Kind:
+	case kind == inspect.NodePoolKind().Kind:
 		o.nodePools[object.GetName()] = object
 		return o.tracker.NodePool(now, object)
-	case kind == kube.NodeClaimKind().Kind && c.gone:
+	case kind == inspect.NodeClaimKind().Kind && c.gone:
 		return o.tracker.NodeClaimGone(object.GetName())
-	case kind == kube.NodeClaimKind().Kind:
+	case kind == inspect.NodeClaimKind().Kind:
 		return o.tracker.NodeClaim(now, object)
 	}
 	return nil // an AnalysisRun that belongs to no step of a Rollout

@@ -8,8 +8,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/core/engine"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/status"
 	"github.com/pullpace/pace/pacer/wording"
 )
@@ -49,7 +49,7 @@ func (o *obstacles) update(ctx context.Context, now time.Time, e *engine.Engine,
 		if c.Obstacle == "" || c.Obstacle == engine.ObstacleUnsettled || !isDue(key) {
 			continue
 		}
-		owner, _ := kube.ParseOwner(c.Workload)
+		owner, _ := workload.ParseOwner(c.Workload)
 		if workload, _ := status.Find(ctx, o.announcer.client, o.announcer.tracker, owner); workload != nil {
 			o.tell(now, key, workload, wording.NotRebalanced(c.Obstacle, now, c.BlockedUntil, time.UTC))
 		}

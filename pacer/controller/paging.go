@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	toolscache "k8s.io/client-go/tools/cache"
 
-	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/internal/kube/tracking"
 )
 
 // pageSize is how many objects are in memory untrimmed, while they are listed.
@@ -21,7 +21,7 @@ const pageSize = 500
 //
 // An API server that cannot stream the first objects of a watch, such as that of Kubernetes 1.33, sends an informer all of them
 // in one list. Trimming would begin only when all are decoded, and the controller would need several times its memory.
-func pagingInformers(trimmer *kube.Trimmer) func(toolscache.ListerWatcher, runtime.Object, time.Duration, toolscache.Indexers) toolscache.SharedIndexInformer {
+func pagingInformers(trimmer *tracking.Trimmer) func(toolscache.ListerWatcher, runtime.Object, time.Duration, toolscache.Indexers) toolscache.SharedIndexInformer {
 	return func(source toolscache.ListerWatcher, kind runtime.Object, resync time.Duration, indexers toolscache.Indexers) toolscache.SharedIndexInformer {
 		switch kind.(type) {
 		case *corev1.Pod:

@@ -13,8 +13,8 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 	toolscache "k8s.io/client-go/tools/cache"
 
+	"github.com/pullpace/pace/internal/kube/tracking"
 	"github.com/pullpace/pace/internal/packed"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/test/shop"
 )
 
@@ -53,7 +53,7 @@ func TestPodsAreListedInPagesIfTheAPIServerCannotStream(t *testing.T) {
 			return watch.NewFake(), nil
 		},
 	}
-	informer := pagingInformers(kube.NewTrimmer())(source, &corev1.Pod{}, 0, nil)
+	informer := pagingInformers(tracking.NewTrimmer())(source, &corev1.Pod{}, 0, nil)
 	go informer.RunWithContext(t.Context())
 	if version := <-watchedFrom; version != "42" {
 		t.Errorf("the watch starts at version %q, want that of the list", version)

@@ -16,9 +16,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/cluster"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/tracking"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/engine"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/kube/pulled"
 	"github.com/pullpace/pace/pacer/metrics"
 )
@@ -104,7 +105,7 @@ func (p *pullTimes) watch(ctx context.Context) error {
 		}
 		p.version = event.ResourceVersion
 		// A kubelet's next attempt updates its Event Pulling.
-		if seen, ok := kube.ReadPullEvent(event); ok && (change.Type == watch.Added || change.Type == watch.Modified) {
+		if seen, ok := tracking.ReadPullEvent(event); ok && (change.Type == watch.Added || change.Type == watch.Modified) {
 			p.see(seen)
 		}
 		// Without the previous state of an Event, an update that repeats a pull looks like any other update.
@@ -120,7 +121,7 @@ func (p *pullTimes) count(ctx context.Context, event *corev1.Event) {
 	if !ok || event.InvolvedObject.Kind != "Pod" {
 		return
 	}
-	_, host, ok := kube.NormalImage(pull.Image)
+	_, host, ok := inspect.NormalImage(pull.Image)
 	if !ok {
 		return
 	}
@@ -139,9 +140,9 @@ func (p *pullTimes) registries(ctx context.Context) []string {
 	var hosts []string
 	for i := range budgets.Items {
 		spec := &budgets.Items[i].Spec
-		hosts = append(hosts, kube.Host(spec.Registry))
+		hosts = append(hosts, inspect.Host(spec.Registry))
 		for _, host := range spec.UpstreamOf {
-			hosts = append(hosts, kube.Host(host))
+			hosts = append(hosts, inspect.Host(host))
 		}
 	}
 	return hosts

@@ -12,9 +12,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/engine"
-	"github.com/pullpace/pace/pacer/kube"
 )
 
 // concentration has the concentrated workloads, for the status and the metrics.
@@ -34,8 +35,8 @@ func (c *concentration) update(check engine.SpreadCheck, e *engine.Engine) {
 
 // createCopies creates the PrePull for some copies. It has the same name each time, so that it is made once.
 func createCopies(ctx context.Context, c client.Writer, copies engine.Copies) {
-	owner, _ := kube.ParseOwner(copies.Workload)
-	name := kube.Digest([]string{copies.Workload, copies.Revision, strconv.Itoa(copies.Nodes)})
+	owner, _ := workload.ParseOwner(copies.Workload)
+	name := inspect.Digest([]string{copies.Workload, copies.Revision, strconv.Itoa(copies.Nodes)})
 	err := c.Create(ctx, &v1alpha1.PrePull{
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace: owner.Namespace, Name: "spare-" + name,

@@ -13,10 +13,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/test/shop"
 )
 
@@ -98,7 +98,7 @@ func TestProtectedPodsStayAndTheStatusSaysWhy(t *testing.T) {
 	})...)
 	b.mustTake(settled)
 	// Even if somebody chose such a pod, the evictor would spare it.
-	b.turn.evictor.start(t.Context(), b.clock.Now(), b.pod(0), engine.Eviction{Pod: kube.PodID(b.pod(0)), Reason: engine.EvictToRebalance})
+	b.turn.evictor.start(t.Context(), b.clock.Now(), b.pod(0), engine.Eviction{Pod: inspect.PodID(b.pod(0)), Reason: engine.EvictToRebalance})
 	b.turn.evictor.running.Wait()
 	if pods := b.list(&corev1.Pod{}); len(pods) != 4 {
 		t.Errorf("%d pods are left, want all 4", len(pods))

@@ -13,10 +13,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/ruleset"
+	"github.com/pullpace/pace/internal/kube/tracking"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
-	"github.com/pullpace/pace/pacer/kube"
 )
 
 const (
@@ -70,13 +72,13 @@ func (r *registries) find(ctx context.Context, now time.Time, o *objects) []engi
 	return o.observe(now, r.created)
 }
 
-func (r *registries) update(ctx context.Context, budgets []v1alpha1.PullBudget, uses map[string]*kube.RegistryUse) error {
-	for _, b := range kube.Replaced(budgets) {
+func (r *registries) update(ctx context.Context, budgets []v1alpha1.PullBudget, uses map[string]*ruleset.RegistryUse) error {
+	for _, b := range ruleset.Replaced(budgets) {
 		if _, err := r.delete(ctx, &b, "another PullBudget replaces it"); err != nil {
 			return err
 		}
 	}
-	known := kube.Known{Budgets: budgets}
+	known := ruleset.Known{Budgets: budgets}
 	if hub := uses[core.DockerHub]; hub != nil && len(hub.Secrets) > 0 {
 		var err error
 		if known.Secrets, err = r.logins(ctx, core.DockerHub); err != nil {
@@ -84,9 +86,9 @@ func (r *registries) update(ctx context.Context, budgets []v1alpha1.PullBudget, 
 		}
 	}
 	// The notes are for `install`. The controller says the same in the condition PullSecretsPaced, which follows the pods.
-	proposals, _ := kube.Propose(uses, known)
+	proposals, _ := ruleset.Propose(uses, known)
 	shares := newFoundShares(budgets, uses)
-	unused := slices.DeleteFunc(kube.LongestUnused(budgets), func(b v1alpha1.PullBudget) bool { return uses[kube.Host(b.Spec.Registry)] != nil })
+	unused := slices.DeleteFunc(ruleset.LongestUnused(budgets), func(b v1alpha1.PullBudget) bool { return uses[inspect.Host(b.Spec.Registry)] != nil })
 	for _, p := range proposals {
 		use := uses[p.Budget.Spec.Registry]
 		if !shares.allow(use) || len(p.Budget.Spec.Validate()) > 0 { // image names allow hosts that PullBudgets do not
@@ -120,11 +122,11 @@ func (r *registries) update(ctx context.Context, budgets []v1alpha1.PullBudget, 
 	return nil
 }
 
-// expire deletes the PullBudgets that Pace made and that no pod has used for [kube.UnusedFor].
-func (r *registries) expire(ctx context.Context, now time.Time, budgets []v1alpha1.PullBudget, tracker *kube.Tracker) error {
-	for _, b := range kube.LongestUnused(budgets) {
+// expire deletes the PullBudgets that Pace made and that no pod has used for [ruleset.UnusedFor].
+func (r *registries) expire(ctx context.Context, now time.Time, budgets []v1alpha1.PullBudget, tracker *tracking.Tracker) error {
+	for _, b := range ruleset.LongestUnused(budgets) {
 		// The status may not show a pod that has just been created.
-		if now.Sub(kube.UnusedSince(&b)) < kube.UnusedFor || tracker.FoundInUse().Has(b.Name) {
+		if now.Sub(ruleset.UnusedSince(&b)) < ruleset.UnusedFor || tracker.FoundInUse().Has(b.Name) {
 			continue
 		}
 		if _, err := r.delete(ctx, &b, "no pod uses it"); err != nil {
@@ -154,18 +156,18 @@ type foundShares struct {
 	byNamespace map[string]int // those for registries that the namespace pulls from
 }
 
-func newFoundShares(budgets []v1alpha1.PullBudget, uses map[string]*kube.RegistryUse) *foundShares {
+func newFoundShares(budgets []v1alpha1.PullBudget, uses map[string]*ruleset.RegistryUse) *foundShares {
 	s := &foundShares{byNamespace: map[string]int{}}
 	for _, b := range budgets {
 		if b.Found() {
-			s.add(uses[kube.Host(b.Spec.Registry)])
+			s.add(uses[inspect.Host(b.Spec.Registry)])
 		}
 	}
 	return s
 }
 
 // add counts a PullBudget. use is nil if nothing pulls from its registry.
-func (s *foundShares) add(use *kube.RegistryUse) {
+func (s *foundShares) add(use *ruleset.RegistryUse) {
 	s.total++
 	if use == nil {
 		return
@@ -177,7 +179,7 @@ func (s *foundShares) add(use *kube.RegistryUse) {
 
 // allow reports whether a registry may get a PullBudget. The first half of the places is for anybody. The second half is for
 // registries of namespaces that have few.
-func (s *foundShares) allow(use *kube.RegistryUse) bool {
+func (s *foundShares) allow(use *ruleset.RegistryUse) bool {
 	for namespace := range use.Namespaces {
 		if s.byNamespace[namespace] < fairFound {
 			return true

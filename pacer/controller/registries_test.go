@@ -16,11 +16,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/test/shop"
 )
 
@@ -42,9 +42,9 @@ func TestRegistriesGetPullBudgetsUntilPeopleWriteThem(t *testing.T) {
 	t.Parallel()
 	c := shop.Cluster().WithStatusSubresource(&v1alpha1.PullBudget{}).Build()
 	r := &registries{client: c, logins: func(context.Context, string) ([]string, error) { return []string{"hub"}, nil }}
-	hub := &kube.RegistryUse{}
+	hub := &ruleset.RegistryUse{}
 	hub.Add(3, []corev1.LocalObjectReference{{Name: "hub"}, {Name: "of-another-registry"}})
-	uses := map[string]*kube.RegistryUse{"docker.io": hub, "hub.corp": {Pods: 1}}
+	uses := map[string]*ruleset.RegistryUse{"docker.io": hub, "hub.corp": {Pods: 1}}
 	expect := func(want ...string) {
 		t.Helper()
 		budgets, _ := budgetsIn(t, c)
@@ -140,7 +140,7 @@ func TestPodsThatAskForNodesUnpacedAreReportedUntilTheirRegistryIsDeclared(t *te
 		}
 		return meta.FindStatusCondition(b.list(&v1alpha1.PacePolicy{})[0].(*v1alpha1.PacePolicy).Status.Conditions, v1alpha1.ConditionUnknownRegistry)
 	}
-	if c := condition(); c == nil || !strings.HasPrefix(c.Message, "1 pod ") || !strings.HasSuffix(c.Message, " Run: "+kube.PaceIt("hub.corp")) {
+	if c := condition(); c == nil || !strings.HasPrefix(c.Message, "1 pod ") || !strings.HasSuffix(c.Message, " Run: "+ruleset.PaceIt("hub.corp")) {
 		t.Errorf("condition %+v, want the pod and the command", c)
 	}
 	if _, names := budgetsIn(t, b.client); len(names)+b.registry.probes > 0 {

@@ -9,8 +9,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/failsafe"
-	"github.com/pullpace/pace/pacer/kube"
 )
 
 // removalPath is where the API server asks before it deletes the controller's pods or ServiceAccount together with their namespace.
@@ -33,7 +33,7 @@ func (r *removal) NeedLeaderElection() bool { return false }
 
 // Start watches the namespace until ctx ends. Kubernetes begins to empty a namespace 5 s after its deletion.
 func (r *removal) Start(ctx context.Context) error {
-	return kube.Repeat(ctx, time.Second, "not all holds were released, although Pace's namespace is terminating", r.release)
+	return inspect.Repeat(ctx, time.Second, "not all holds were released, although Pace's namespace is terminating", r.release)
 }
 
 // Handle delays the deletion of the controller until everything is released, and then allows it. It implements admission.Handler.

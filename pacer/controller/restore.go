@@ -17,12 +17,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/recorder"
 
+	"github.com/pullpace/pace/internal/kube/ruleset"
+	"github.com/pullpace/pace/internal/kube/tracking"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/heartbeat"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/webhook"
 	"github.com/pullpace/pace/pacer/wording"
 )
@@ -34,7 +36,7 @@ const restoreAgain = 10 * time.Second
 const upgradeTakes = time.Minute
 
 // priceFunc quotes what it takes to start so many pods of a template now.
-type priceFunc func(ctx context.Context, template kube.Template, pods int) (v1alpha1.PodQuote, error)
+type priceFunc func(ctx context.Context, template ruleset.Template, pods int) (v1alpha1.PodQuote, error)
 
 // restorer puts back the fields of Deployments that admission changed, when none of their pods is held any more.
 // It also gives Jobs the time back that their pods were held. What it needs to know is on the objects, so a new
@@ -51,7 +53,7 @@ type restorer struct {
 	// them again in the turn of every single pod.
 	resting map[types.UID]*appsv1.Deployment
 	// spared says of a workload that all its remaining pods could start together with the last one that did.
-	spared map[kube.Owner]bool
+	spared map[workload.Owner]bool
 	// began has the time at which each rollout that reuses a ReplicaSet was first seen with no pod held.
 	began map[reuse]time.Time
 	// leadsSince is the time of the first turn.
@@ -65,7 +67,7 @@ type reuse struct {
 }
 
 func newRestorer(c client.Client, events recorder.EventRecorder, price priceFunc, suspensions *suspensions) *restorer {
-	return &restorer{client: c, events: events, price: price, suspensions: suspensions, retryAt: map[types.UID]time.Time{}, spared: map[kube.Owner]bool{}}
+	return &restorer{client: c, events: events, price: price, suspensions: suspensions, retryAt: map[types.UID]time.Time{}, spared: map[workload.Owner]bool{}}
 }
 
 // fieldWrite brings the fields of one object up to date.
@@ -77,7 +79,7 @@ type fieldWrite struct {
 
 // settle brings the fields of all Deployments and Jobs to what they should be now. It returns what follows from
 // refusals. Other writes that fail are tried again in a later turn.
-func (r *restorer) settle(ctx context.Context, now time.Time, tracker *kube.Tracker, d engine.Decision) (events []engine.Event) {
+func (r *restorer) settle(ctx context.Context, now time.Time, tracker *tracking.Tracker, d engine.Decision) (events []engine.Event) {
 	// A slow webhook must not make the heartbeat stale. This is more than the 10 s that a webhook gets by default.
 	ctx, cancel := context.WithTimeout(ctx, heartbeat.Fresh/2)
 	defer cancel()
@@ -152,16 +154,16 @@ func isDeployment(object client.Object) bool {
 
 // altered returns the Deployments whose fields were changed. If the image of one fails, its old pods stay, and its
 // deadline runs although new pods are held: the Deployment must report the failure.
-func (r *restorer) altered(tracker *kube.Tracker, d engine.Decision) []kube.Altered {
+func (r *restorer) altered(tracker *tracking.Tracker, d engine.Decision) []workload.Altered {
 	deployments := tracker.Altered()
-	failingOwners := map[kube.Owner]bool{}
+	failingOwners := map[workload.Owner]bool{}
 	for _, f := range d.Failing {
-		if owner, ok := kube.ParseOwner(f.Workload); ok {
+		if owner, ok := workload.ParseOwner(f.Workload); ok {
 			failingOwners[owner] = true
 		}
 	}
 	lackOnlyRoom := tracker.LackOnlyRoom(d.Holds)
-	spared := map[kube.Owner]bool{}
+	spared := map[workload.Owner]bool{}
 	for i := range deployments {
 		altered := &deployments[i]
 		owner := altered.Owner()
@@ -181,7 +183,7 @@ func (r *restorer) altered(tracker *kube.Tracker, d engine.Decision) []kube.Alte
 
 // dateReuses notes when the rollouts began that reuse a ReplicaSet. By the age of that ReplicaSet, a second attempt would seem
 // to stand still before its first pod is seen, and would get its maxUnavailable back.
-func (r *restorer) dateReuses(now time.Time, deployments []kube.Altered) {
+func (r *restorer) dateReuses(now time.Time, deployments []workload.Altered) {
 	began := map[reuse]time.Time{}
 	for i := range deployments {
 		if altered := &deployments[i]; altered.Reused > 0 {
@@ -194,7 +196,7 @@ func (r *restorer) dateReuses(now time.Time, deployments []kube.Altered) {
 }
 
 // rests reports whether a Deployment has not changed since it needed no write.
-func (r *restorer) rests(altered kube.Altered) bool {
+func (r *restorer) rests(altered workload.Altered) bool {
 	return altered.May && altered.Held && !altered.LacksOnlyRoom && r.resting[altered.Deployment.UID] == altered.Deployment
 }
 
@@ -211,7 +213,7 @@ func (r *restorer) noteError(ctx context.Context, now time.Time, object client.O
 }
 
 // settleDeployment writes what a Deployment needs now, and reports whether it needs nothing more until it changes.
-func (r *restorer) settleDeployment(ctx context.Context, now time.Time, altered kube.Altered) (rests bool, err error) {
+func (r *restorer) settleDeployment(ctx context.Context, now time.Time, altered workload.Altered) (rests bool, err error) {
 	next := altered.Deployment.DeepCopy()
 	if gate.Heal(next, altered.Sets) {
 		r.events.Eventf(altered.Deployment, nil, corev1.EventTypeWarning, string(core.FailOpen), "Restore",
@@ -254,7 +256,7 @@ func (r *restorer) ask(ctx context.Context, before, written *appsv1.Deployment) 
 }
 
 // firstPodsStart reports whether the first pods of a paused rollout could start now.
-func (r *restorer) firstPodsStart(ctx context.Context, altered kube.Altered) bool {
+func (r *restorer) firstPodsStart(ctx context.Context, altered workload.Altered) bool {
 	deployment := altered.Deployment
 	if r.price == nil {
 		return false
@@ -266,7 +268,7 @@ func (r *restorer) firstPodsStart(ctx context.Context, altered kube.Altered) boo
 	}
 	ctx, cancel := context.WithTimeout(ctx, webhook.PriceWithin)
 	defer cancel()
-	template := kube.Template{Namespace: &namespace, Owner: altered.Owner(), Pods: &deployment.Spec.Template, Deployment: deployment}
+	template := ruleset.Template{Namespace: &namespace, Owner: altered.Owner(), Pods: &deployment.Spec.Template, Deployment: deployment}
 	quote, err := r.price(ctx, template, altered.First())
 	if err != nil {
 		log.FromContext(ctx).V(1).Info("paused rollout not priced", "workload", template.Owner.String(), "cause", err.Error())

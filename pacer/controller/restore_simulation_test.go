@@ -20,10 +20,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
+	"github.com/pullpace/pace/internal/kube/ruleset"
+	"github.com/pullpace/pace/internal/kube/tracking"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/webhook"
 	"github.com/pullpace/pace/test/shop"
 )
@@ -128,8 +129,8 @@ func (c *simulation) releasePods() {
 
 // turn restores the fields as a leader does that has just started.
 func (c *simulation) turn() {
-	tracker := kube.NewTracker()
-	rules, err := kube.NewRules([]v1alpha1.PullBudget{*shop.Budget(5)}, []v1alpha1.PacePolicy{*shop.Policy()})
+	tracker := tracking.NewTracker()
+	rules, err := ruleset.NewRules([]v1alpha1.PullBudget{*shop.Budget(5)}, []v1alpha1.PacePolicy{*shop.Policy()})
 	if err != nil {
 		c.t.Fatal(err)
 	}

@@ -19,11 +19,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/pullpace/pace/internal/kube/ruleset"
+	"github.com/pullpace/pace/internal/kube/tracking"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/intake"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/test/shop"
 )
 
@@ -147,7 +148,7 @@ func TestAPausedRolloutGoesOnWhenItsFirstPodsCanBePaid(t *testing.T) {
 	t.Parallel()
 	b := makeBench(t, interceptor.Funcs{}, shop.Budget(1), shop.Policy(), shop.Namespace(nil), shop.PausedDeployment())
 	verdict, asked := v1alpha1.QuoteHold, 0
-	b.turn.restorer.price = func(_ context.Context, template kube.Template, pods int) (v1alpha1.PodQuote, error) {
+	b.turn.restorer.price = func(_ context.Context, template ruleset.Template, pods int) (v1alpha1.PodQuote, error) {
 		asked = pods
 		if template.Owner.Name != "web" || template.Namespace.Name != "shop" {
 			t.Errorf("priced %+v", template.Owner)
@@ -255,17 +256,17 @@ func TestAHeldDeploymentRestsUntilItChanges(t *testing.T) {
 	t.Parallel()
 	released := func(p *corev1.Pod) { gate.Release(p, gate.Letting{}) }
 	for name, tc := range map[string]struct {
-		change func(*kube.Tracker)
+		change func(*tracking.Tracker)
 		rests  bool
 	}{
-		"nothing happens":     {func(*kube.Tracker) {}, true},
-		"another pod is held": {func(t *kube.Tracker) { t.Pod(shop.Start, shop.Pod(2)) }, true},
-		"it changes":          {func(t *kube.Tracker) { t.Deployment(shop.HeldDeployment(shop.Unavailable(1))) }, false},
-		"its pod is let go":   {func(t *kube.Tracker) { t.Pod(shop.Start, shop.Pod(1, released)) }, false},
-		"it may not be held": {func(t *kube.Tracker) {
+		"nothing happens":     {func(*tracking.Tracker) {}, true},
+		"another pod is held": {func(t *tracking.Tracker) { t.Pod(shop.Start, shop.Pod(2)) }, true},
+		"it changes":          {func(t *tracking.Tracker) { t.Deployment(shop.HeldDeployment(shop.Unavailable(1))) }, false},
+		"its pod is let go":   {func(t *tracking.Tracker) { t.Pod(shop.Start, shop.Pod(1, released)) }, false},
+		"it may not be held": {func(t *tracking.Tracker) {
 			t.Namespace(shop.Namespace(map[string]string{v1alpha1.AnnotationPace: v1alpha1.AnnotationPaceOff}))
 		}, false},
-		"its pod went and came": {func(t *kube.Tracker) {
+		"its pod went and came": {func(t *tracking.Tracker) {
 			t.Pod(shop.Start, shop.Pod(1, released))
 			t.Deployment(shop.HeldDeployment())
 			t.Pod(shop.Start, shop.Pod(3))
@@ -289,9 +290,9 @@ func TestAHeldDeploymentRestsUntilItChanges(t *testing.T) {
 // BenchmarkSettleHeld measures a turn with 500 Deployments that have a held pod and need no write.
 func BenchmarkSettleHeld(b *testing.B) {
 	const deployments = 500
-	tracker := kube.NewTracker()
+	tracker := tracking.NewTracker()
 	tracker.Namespace(shop.Namespace(nil))
-	rules, err := kube.NewRules([]v1alpha1.PullBudget{*shop.Budget(1)}, []v1alpha1.PacePolicy{*shop.Policy()})
+	rules, err := ruleset.NewRules([]v1alpha1.PullBudget{*shop.Budget(1)}, []v1alpha1.PacePolicy{*shop.Policy()})
 	if err != nil {
 		b.Fatal(err)
 	}

@@ -9,8 +9,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/argo"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/prepull"
 	"github.com/pullpace/pace/pacer/status"
 	"github.com/pullpace/pace/pacer/webhook"
@@ -31,7 +31,7 @@ func (r routes) byPath() map[string]http.Handler {
 		prepull.Path:       &admission.Webhook{Handler: r.prePulls},
 		removalPath:        &admission.Webhook{Handler: r.removal},
 		status.BudgetsPath: r.budgets,
-		kube.GatePath:      r.steps,
+		workload.GatePath:  r.steps,
 	}
 	for path, handler := range r.admission.Handlers() {
 		handlers[path] = &admission.Webhook{Handler: handler}

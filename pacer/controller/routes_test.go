@@ -26,12 +26,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/ruleset"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/argo"
 	"github.com/pullpace/pace/pacer/failsafe"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/prepull"
 	"github.com/pullpace/pace/pacer/status"
 	"github.com/pullpace/pace/pacer/webhook"
@@ -62,7 +64,7 @@ func startReplica(t *testing.T, readsAtOnce int) *replica {
 		"first": shop.OutdatedPod(db, 0, "a"), "next": shop.OutdatedPod(db, 1, "a"), "kept": shop.OutdatedPod(db, 2, "a"),
 		"paused": shop.OutdatedPod(oldSet, 0, "a"), "gated": shop.Pod(7),
 	}}
-	mark := v1alpha1.DeletionMark{Revision: kube.Digest(&db.Spec.Template), Since: shop.Start, State: v1alpha1.DeletionFailing}
+	mark := v1alpha1.DeletionMark{Revision: inspect.Digest(&db.Spec.Template), Since: shop.Start, State: v1alpha1.DeletionFailing}
 	gate.Keep(r.pods["kept"], mark, shop.Start.Add(time.Hour), "")
 	objects := []client.Object{
 		db, web, oldSet, shop.Namespace(nil), shop.OwnNamespace(v1alpha1.LabelPaceProof), shop.Node("a"), shop.Budget(100), shop.DrainPolicy(v1alpha1.PullFirstAlways),
@@ -82,9 +84,9 @@ func startReplica(t *testing.T, readsAtOnce int) *replica {
 	r.admission = webhook.New(webhook.Options{
 		Client: cached, Live: limited, Cache: &informertest.FakeInformers{Scheme: cached.Scheme()}, Scheme: cached.Scheme(), Clock: clock,
 		Namespace: v1alpha1.Namespace, Beating: func() bool { return !r.removal.underWay(t.Context()) },
-		Manifests: func(context.Context, kube.Budgeted) int { return 1 }, Admitted: func(kube.Verdict) {},
+		Manifests: func(context.Context, ruleset.Budgeted) int { return 1 }, Admitted: func(ruleset.Verdict) {},
 		Writer: writer, StatusWriter: writer.Status(), Events: r.events, DeletionJudged: func(v1alpha1.Mode, string) {},
-		Probe: func(context.Context, kube.Budgeted, bool) pullfirst.Risk { return pullfirst.ImageMissing },
+		Probe: func(context.Context, ruleset.Budgeted, bool) pullfirst.Risk { return pullfirst.ImageMissing },
 	})
 	r.admission.Fleet().Node(shop.Node("a"))
 	ready := func() error { return r.admission.Ready(nil) }
@@ -92,7 +94,7 @@ func startReplica(t *testing.T, readsAtOnce int) *replica {
 	r.budgets = &status.Budgets{Client: writer}
 	questions := argo.NewQuestions(clock, func() {})
 	questions.Lead(true)
-	r.steps = argo.NewGate(questions, argo.NewWatch(questions.Allowed, func(kube.Bypass) {}), live, func(string) {})
+	r.steps = argo.NewGate(questions, argo.NewWatch(questions.Allowed, func(workload.Bypass) {}), live, func(string) {})
 
 	go func() { _ = r.admission.Start(t.Context()) }() // an error shows as a webhook that is never ready
 	isReady := func(context.Context) (bool, error) { return ready() == nil, nil }

@@ -25,10 +25,10 @@ import (
 	ctrlmetrics "sigs.k8s.io/controller-runtime/pkg/metrics"
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
+	"github.com/pullpace/pace/internal/kube/tracking"
 	"github.com/pullpace/pace/internal/packed"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/internal/access"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/readings"
 	"github.com/pullpace/pace/pacer/webhook"
 )
@@ -79,7 +79,7 @@ func BypassProxy(config *rest.Config) {
 
 func managerOptions(o Options, scheme *runtime.Scheme, server *webhookServer) manager.Options {
 	ownNamespace := map[string]cache.Config{o.Namespace: {}}
-	trimmer := kube.NewTrimmer()
+	trimmer := tracking.NewTrimmer()
 	return manager.Options{
 		Scheme:   scheme,
 		NewCache: packed.NewCache,
@@ -88,7 +88,7 @@ func managerOptions(o Options, scheme *runtime.Scheme, server *webhookServer) ma
 			DefaultTransform: cache.TransformStripManagedFields(),
 			ByObject: map[client.Object]cache.ByObject{
 				// Only the managed fields of a namespace tell when it was opted in.
-				&corev1.Namespace{}: {Transform: kube.TrimNamespace},
+				&corev1.Namespace{}: {Transform: tracking.TrimNamespace},
 				&corev1.Pod{}:       {Transform: trimmer.PackedPod},
 				&corev1.Node{}:      {Transform: trimmer.Node},
 				&corev1.Secret{}:    {Namespaces: ownNamespace},

@@ -5,12 +5,12 @@ import (
 	"slices"
 	"time"
 
+	"github.com/pullpace/pace/internal/kube/tracking"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/core/quota"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/shadow"
 	"github.com/pullpace/pace/pacer/status"
 )
@@ -40,7 +40,7 @@ func (s *shadowMode) restore(policies []v1alpha1.PacePolicy) {
 	}
 }
 
-func (s *shadowMode) observe(now time.Time, event engine.Event, tracker *kube.Tracker) {
+func (s *shadowMode) observe(now time.Time, event engine.Event, tracker *tracking.Tracker) {
 	if event.Failed != nil && event.Failed.Class == feedback.Throttled {
 		if policy := tracker.WatchedBy(event.Failed.Pod); policy != "" {
 			s.record.Throttled(now, policy)
@@ -52,7 +52,7 @@ func (s *shadowMode) observe(now time.Time, event engine.Event, tracker *kube.Tr
 }
 
 // passedPod returns how the pod of an event passed admission in mode Shadow, or nil if it did not.
-func passedPod(event engine.Event, tracker *kube.Tracker) *shadow.Pass {
+func passedPod(event engine.Event, tracker *tracking.Tracker) *shadow.Pass {
 	if event.Pod == nil {
 		return nil
 	}
@@ -65,7 +65,7 @@ func passedPod(event engine.Event, tracker *kube.Tracker) *shadow.Pass {
 		HoldUntil: hold.HoldUntil, ForeignGate: hold.ForeignGate}
 }
 
-func (s *shadowMode) decide(now time.Time, acting *engine.Engine, tracker *kube.Tracker) {
+func (s *shadowMode) decide(now time.Time, acting *engine.Engine, tracker *tracking.Tracker) {
 	policies := tracker.Shadows()
 	if len(policies) == 0 {
 		s.shadow, s.last = nil, engine.Decision{}
@@ -123,7 +123,7 @@ func (s *shadowMode) held() map[core.Reason]int {
 const maxShadowHolds = 10
 
 // statuses returns what the status of each policy says about mode Shadow.
-func (s *shadowMode) statuses(now time.Time, tracker *kube.Tracker) map[string]*v1alpha1.ShadowStatus {
+func (s *shadowMode) statuses(now time.Time, tracker *tracking.Tracker) map[string]*v1alpha1.ShadowStatus {
 	statuses := map[string]*v1alpha1.ShadowStatus{}
 	for policy, tally := range s.record {
 		statuses[policy] = status.ShadowOf(tally)

@@ -10,7 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/internal/kube/tracking"
 )
 
 // standby remembers each ReplicaSet as it was when most of its pods served, while this replica does not lead. A drain
@@ -55,7 +55,7 @@ func (s *standby) see(before, after client.Object) {
 }
 
 // handOver shows a new tracker what served, before it sees the cluster as it is now.
-func (s *standby) handOver(tracker *kube.Tracker, cluster []change) {
+func (s *standby) handOver(tracker *tracking.Tracker, cluster []change) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, c := range cluster {

@@ -15,13 +15,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/recorder"
 
+	"github.com/pullpace/pace/internal/kube/tracking"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/argo"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/intake"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/status"
 	"github.com/pullpace/pace/pacer/wording"
 )
@@ -41,12 +42,12 @@ type rolloutSteps struct {
 
 // analysisRun returns the changed AnalysisRun. It returns false for other objects, and for runs that belong to no step
 // of a Rollout.
-func analysisRun(c change) (kube.Run, bool) {
+func analysisRun(c change) (workload.Run, bool) {
 	object, ok := c.object.(*unstructured.Unstructured)
-	if !ok || object.GetKind() != kube.NewRun().GetKind() {
-		return kube.Run{}, false
+	if !ok || object.GetKind() != workload.NewRun().GetKind() {
+		return workload.Run{}, false
 	}
-	return kube.ReadRun(object)
+	return workload.ReadRun(object)
 }
 
 // observe finds out which steps wait, and tells the engine of the pods that they will make. It learns of a step from
@@ -77,7 +78,7 @@ func (s *rolloutSteps) observe(now time.Time, changes []change) {
 		hopeless[name] = budget.Hopeless()
 	}
 	for _, waiter := range waiting {
-		if _, claimed := tracker.ClaimOf(waiter.Step); claimed || waiter.Step.Index == kube.StepHealth {
+		if _, claimed := tracker.ClaimOf(waiter.Step); claimed || waiter.Step.Index == workload.StepHealth {
 			continue
 		}
 		verdict, events := tracker.AskStep(now, waiter.Step, waiter.Since, hopeless)
@@ -94,8 +95,8 @@ func (s *rolloutSteps) observe(now time.Time, changes []change) {
 
 // asksAgain reports whether Argo will repeat a completed run: it ended without a result because we held its step, and
 // Argo paused the Rollout.
-func asksAgain(run kube.Run) bool {
-	return run.Unsure && run.Told(kube.Wait)
+func asksAgain(run workload.Run) bool {
+	return run.Unsure && run.Told(workload.Wait)
 }
 
 // answer answers the steps that wait, from a decision.
@@ -114,7 +115,7 @@ func (s *rolloutSteps) answer(now time.Time, d engine.Decision) {
 		claim, claimed := s.objects.tracker.ClaimOf(waiter.Step)
 		hold, held := holds[claim.Group]
 		switch {
-		case waiter.Step.Index == kube.StepHealth:
+		case waiter.Step.Index == workload.StepHealth:
 			s.questions.Answer(waiter.Step, s.health(waiter.Step, d))
 		case claimed && claim.Released:
 			s.questions.Answer(waiter.Step, argo.Allow(claim.Reason).Saying(wording.Reason(claim.Reason)))
@@ -125,8 +126,8 @@ func (s *rolloutSteps) answer(now time.Time, d engine.Decision) {
 }
 
 // holdAnswer returns the answer for a held step: wait, or abort if an image of it cannot be pulled anyway.
-func (s *rolloutSteps) holdAnswer(now time.Time, step kube.Step, hold engine.Hold, d engine.Decision) argo.Answer {
-	answer := argo.Answer{Decision: kube.Wait, Reason: hold.Reason, RetryAfterSeconds: argo.RetryDefault, Need: hold.Need, Free: hold.Free, Expected: hold.Expected}
+func (s *rolloutSteps) holdAnswer(now time.Time, step workload.Step, hold engine.Hold, d engine.Decision) argo.Answer {
+	answer := argo.Answer{Decision: workload.Wait, Reason: hold.Reason, RetryAfterSeconds: argo.RetryDefault, Need: hold.Need, Free: hold.Free, Expected: hold.Expected}
 	if left := hold.Expected.From.Sub(now); left > 0 && left < argo.RetryDefault*time.Second {
 		answer.RetryAfterSeconds = int(left/time.Second) + 1
 	}
@@ -136,17 +137,17 @@ func (s *rolloutSteps) holdAnswer(now time.Time, step kube.Step, hold engine.Hol
 	}
 	answer.Message = wording.Cut(wording.Hold("pod", hold, causes[0]), status.MaxQuote)
 	if why, bad := s.badImage(step, d); bad {
-		answer.Decision, answer.Reason, answer.Message = kube.Abort, core.ImageFailing, why
+		answer.Decision, answer.Reason, answer.Message = workload.Abort, core.ImageFailing, why
 	}
 	return answer
 }
 
 // pausedBy says who paused a step and why. The order is on the PullBudget that the step draws on, or on its Rollout.
-func (s *rolloutSteps) pausedBy(step kube.Step, hold engine.Hold) string {
+func (s *rolloutSteps) pausedBy(step workload.Step, hold engine.Hold) string {
 	var annotations map[string]string
 	if budget := s.objects.budgetOf(hold.Account); budget != nil {
 		annotations = budget.Annotations
-	} else if rollout := s.objects.tracker.RolloutOf(kube.OwnerOfStep(step)); rollout != nil {
+	} else if rollout := s.objects.tracker.RolloutOf(workload.OwnerOfStep(step)); rollout != nil {
 		annotations = rollout.GetAnnotations()
 	}
 	if annotations[v1alpha1.AnnotationPaused] == "" {
@@ -157,8 +158,8 @@ func (s *rolloutSteps) pausedBy(step kube.Step, hold engine.Hold) string {
 }
 
 // badImage reports whether an image of a step cannot be pulled however long it waits, and what the kubelet says.
-func (s *rolloutSteps) badImage(step kube.Step, d engine.Decision) (string, bool) {
-	owner := kube.OwnerOfStep(step)
+func (s *rolloutSteps) badImage(step workload.Step, d engine.Decision) (string, bool) {
+	owner := workload.OwnerOfStep(step)
 	for _, failing := range d.Failing {
 		if failing.Workload != owner.String() || failing.Revision != step.Hash {
 			continue
@@ -173,15 +174,15 @@ func (s *rolloutSteps) badImage(step kube.Step, d engine.Decision) (string, bool
 
 // health answers how the pulls of a revision do: abort if one of its images cannot be pulled, wait while a registry
 // throttles it, and allow otherwise.
-func (s *rolloutSteps) health(step kube.Step, d engine.Decision) argo.Answer {
-	tracker, owner := s.objects.tracker, kube.OwnerOfStep(step)
+func (s *rolloutSteps) health(step workload.Step, d engine.Decision) argo.Answer {
+	tracker, owner := s.objects.tracker, workload.OwnerOfStep(step)
 	if rollout := tracker.RolloutOf(owner); rollout == nil || rollout.GetUID() != step.UID {
 		return argo.Hold(core.Unverified, argo.RetryLeader).Saying("Pace has not yet seen this rollout")
 	}
 	if why, bad := s.badImage(step, d); bad {
-		return argo.Answer{Decision: kube.Abort, Reason: core.ImageFailing}.Saying(why)
+		return argo.Answer{Decision: workload.Abort, Reason: core.ImageFailing}.Saying(why)
 	}
-	throttled := func(pull kube.FailingPull) bool { return pull.Class == feedback.Throttled }
+	throttled := func(pull tracking.FailingPull) bool { return pull.Class == feedback.Throttled }
 	if pull := status.Newest(tracker.FailuresOf(owner, step.Hash), throttled); pull != nil {
 		return argo.Hold(core.BreakerOpen, argo.RetryDefault).Saying(fmt.Sprintf("a pull of %s is throttled%s", cmp.Or(string(pull.Image), "an image"), status.Quote(pull)))
 	}
@@ -203,7 +204,7 @@ const patchAgain = 15 * time.Second
 
 // rolloutPatch is a patch of the status of a Rollout.
 type rolloutPatch struct {
-	kube.Owner
+	workload.Owner
 	patch string
 }
 
@@ -233,13 +234,13 @@ func (s *rolloutSteps) resumePaused(ctx context.Context, now time.Time) {
 }
 
 // answerChanged reports whether we would abort one of the held runs now, or allow all of them.
-func (s *rolloutSteps) answerChanged(runs []kube.Run) bool {
+func (s *rolloutSteps) answerChanged(runs []workload.Run) bool {
 	allowed := 0
 	for _, run := range runs {
 		switch s.questions.Decision(run.Step) {
-		case kube.Abort:
+		case workload.Abort:
 			return true
-		case kube.Allow:
+		case workload.Allow:
 			allowed++
 		}
 	}
@@ -249,11 +250,11 @@ func (s *rolloutSteps) answerChanged(runs []kube.Run) bool {
 // abortFailing aborts Rollouts with an image that cannot be pulled, if a policy says so.
 func (s *rolloutSteps) abortFailing(ctx context.Context, now time.Time, d engine.Decision) {
 	for _, failing := range d.Failing {
-		owner, ok := kube.ParseOwner(failing.Workload)
-		if !ok || owner.Kind != kube.RolloutKind || !s.objects.tracker.ToAbort(owner, failing.Revision) {
+		owner, ok := workload.ParseOwner(failing.Workload)
+		if !ok || owner.Kind != workload.RolloutKind || !s.objects.tracker.ToAbort(owner, failing.Revision) {
 			continue
 		}
-		why, bad := s.badImage(kube.Step{Namespace: owner.Namespace, Rollout: owner.Name, Hash: failing.Revision}, d)
+		why, bad := s.badImage(workload.Step{Namespace: owner.Namespace, Rollout: owner.Name, Hash: failing.Revision}, d)
 		if bad && s.patch(ctx, now, rolloutPatch{owner, abortRollout}) {
 			s.events.Eventf(s.objects.tracker.RolloutOf(owner), nil, corev1.EventTypeWarning, string(core.ImageFailing), "Abort", "%s", wording.Event("aborted: "+why))
 		}
@@ -266,7 +267,7 @@ func (s *rolloutSteps) patch(ctx context.Context, now time.Time, p rolloutPatch)
 		return false
 	}
 	s.patchedAt[p] = now
-	rollout := kube.NewRollout()
+	rollout := workload.NewRollout()
 	rollout.SetNamespace(p.Namespace)
 	rollout.SetName(p.Name)
 	err := s.client.Status().Patch(ctx, rollout, client.RawPatch(types.MergePatchType, []byte(p.patch)), client.FieldOwner(v1alpha1.FieldManager))

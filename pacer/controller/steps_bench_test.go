@@ -18,11 +18,11 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/clock"
 
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/argo"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/tape"
 	"github.com/pullpace/pace/test/shop"
 )
@@ -41,7 +41,7 @@ func heldRollouts(b *testing.B, n int) (*rolloutSteps, *argo.Watch, []string) {
 	for i := range 6 {
 		changes = append(changes, change{object: shop.Node(fmt.Sprint("n", i))})
 	}
-	waiting := argo.NewWatch(s.questions.Allowed, func(kube.Bypass) {})
+	waiting := argo.NewWatch(s.questions.Allowed, func(workload.Bypass) {})
 	asks := make([]string, n)
 	for i := range n {
 		namespace, uid := fmt.Sprint("shop-", i/80), types.UID(fmt.Sprint("uid-", i))
@@ -95,7 +95,7 @@ func BenchmarkGatePolledBy1000HeldRollouts(b *testing.B) {
 	turns.Go(func() { takeTurns(steps, stop) })
 	var took []time.Duration
 	for range b.N {
-		took = append(took, poll(b, server.URL+kube.GatePath, asks)...)
+		took = append(took, poll(b, server.URL+workload.GatePath, asks)...)
 	}
 	close(stop)
 	turns.Wait()
@@ -165,7 +165,7 @@ func askHeld(url, question string) error {
 	if err := json.NewDecoder(response.Body).Decode(&a); err != nil {
 		return err
 	}
-	if response.StatusCode != http.StatusOK || a.Decision != kube.Wait || a.Reason != core.Paused {
+	if response.StatusCode != http.StatusOK || a.Decision != workload.Wait || a.Reason != core.Paused {
 		return fmt.Errorf("status %d, answer %+v: want a hold", response.StatusCode, a)
 	}
 	_, err = io.Copy(io.Discard, response.Body)

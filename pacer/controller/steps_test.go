@@ -19,11 +19,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/argo"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/intake"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/test/shop"
 )
 
@@ -68,7 +68,7 @@ func (b *bench) ask(step string) argo.Answer {
 func askAs(t testing.TB, gate http.Handler, body string) (a argo.Answer) {
 	t.Helper()
 	w := httptest.NewRecorder()
-	gate.ServeHTTP(w, httptest.NewRequest(http.MethodPost, kube.GatePath, strings.NewReader(body)))
+	gate.ServeHTTP(w, httptest.NewRequest(http.MethodPost, workload.GatePath, strings.NewReader(body)))
 	if err := json.Unmarshal(w.Body.Bytes(), &a); err != nil {
 		t.Fatal(err)
 	}
@@ -80,10 +80,10 @@ func TestAStepWaitsForBudgetAndGoes(t *testing.T) {
 	b := makeBench(t, interceptor.Funcs{}, onSixNodes(shop.Budget(4))...)
 	b.argo(shop.Rollout(0), shop.Run("0", "", ""))
 	b.mustTake(0)
-	if a := b.ask("0"); a.Decision != kube.Allow || a.Reason != core.Budget {
+	if a := b.ask("0"); a.Decision != workload.Allow || a.Reason != core.Budget {
 		t.Fatalf("answer %+v with a full account of 4 for 3 pods, want Budget", a)
 	}
-	if a := b.ask("0"); a.Decision != kube.Allow {
+	if a := b.ask("0"); a.Decision != workload.Allow {
 		t.Errorf("asked again %+v, want the same", a)
 	}
 	// The three pods are there. One unit is left, so the next three wait.
@@ -95,7 +95,7 @@ func TestAStepWaitsForBudgetAndGoes(t *testing.T) {
 	b.mustTake(time.Second)
 	b.mustTake(time.Second)
 	a := b.ask("2")
-	if a.Decision != kube.Wait || a.Need != 3 || a.Free >= 3 {
+	if a.Decision != workload.Wait || a.Need != 3 || a.Free >= 3 {
 		t.Errorf("answer %+v, want to wait for three with less than that free", a)
 	}
 	if a.Expected.IsZero() || a.Message == "" {
@@ -111,7 +111,7 @@ func TestWhatTheGateOpenedIsBookedOnce(t *testing.T) {
 	for range 3 {
 		b.mustTake(settled)
 	}
-	if a := b.ask("0"); a.Decision != kube.Allow {
+	if a := b.ask("0"); a.Decision != workload.Allow {
 		t.Fatalf("answer %+v, want allow", a)
 	}
 	books := func() core.Units {
@@ -187,7 +187,7 @@ func TestWhatReleasesAClaim(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			b := stepPaused(t)
-			if a := b.ask("0"); a.Decision != kube.Wait || a.Reason != core.Paused {
+			if a := b.ask("0"); a.Decision != workload.Wait || a.Reason != core.Paused {
 				t.Fatalf("answer %+v on a paused account, want Paused", a)
 			}
 			end(b)
@@ -262,12 +262,12 @@ func TestHealthOfARollout(t *testing.T) {
 		reason core.Reason
 		words  string
 	}{
-		"well": {func(p *corev1.Pod) { p.Spec.NodeName = "n1" }, kube.Allow, core.Budget, ""},
+		"well": {func(p *corev1.Pod) { p.Spec.NodeName = "n1" }, workload.Allow, core.Budget, ""},
 		"throttled": {waiting("ErrImagePull", `failed to pull image "acme/web:2": httpReadSeeker: failed open: unexpected status code 429 Too Many Requests - Server message: toomanyrequests: You have reached your pull rate limit.`),
-			kube.Wait, core.BreakerOpen, "toomanyrequests"},
-		"with a long name": {waiting("ErrImagePull", longMessage), kube.Abort, core.ImageFailing, longMessage},
-		"no such image":    {waiting("ErrImagePull", `failed to resolve reference "docker.io/acme/web:2": docker.io/acme/web:2: not found`), kube.Abort, core.ImageFailing, "docker.io/acme/web:2: not found"},
-		"no name":          {waiting("InvalidImageName", `Failed to apply default image tag "acme/web:2": couldn't parse image name`), kube.Abort, core.ImageFailing, ""},
+			workload.Wait, core.BreakerOpen, "toomanyrequests"},
+		"with a long name": {waiting("ErrImagePull", longMessage), workload.Abort, core.ImageFailing, longMessage},
+		"no such image":    {waiting("ErrImagePull", `failed to resolve reference "docker.io/acme/web:2": docker.io/acme/web:2: not found`), workload.Abort, core.ImageFailing, "docker.io/acme/web:2: not found"},
+		"no name":          {waiting("InvalidImageName", `Failed to apply default image tag "acme/web:2": couldn't parse image name`), workload.Abort, core.ImageFailing, ""},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -276,12 +276,12 @@ func TestHealthOfARollout(t *testing.T) {
 			if tc.reason == core.ImageFailing {
 				b.registry.missing = "docker.io/acme/web:2"
 			}
-			b.argo(shop.Rollout(1), shop.Run(kube.StepHealth, "", ""))
+			b.argo(shop.Rollout(1), shop.Run(workload.StepHealth, "", ""))
 			b.turn.feed.put(canaryPod(1, tc.pod), false)
 			for range 2 { // the registry answers between them
 				b.mustTake(settled)
 			}
-			a := b.ask(kube.StepHealth)
+			a := b.ask(workload.StepHealth)
 			if a.Decision != tc.want || a.Reason != tc.reason || !strings.Contains(a.Message, tc.words) {
 				t.Errorf("answer %+v, want %s for %s with %q", a, tc.want, tc.reason, tc.words)
 			}
@@ -302,7 +302,7 @@ func TestARunThatNamesSomebodyElsesRolloutHoldsNobody(t *testing.T) {
 	b.argo(shop.Rollout(0), forged, done)
 	b.mustTake(settled)
 	a := askAs(t, b.gate, strings.Replace(`{"namespace":"shop","rollout":"web","uid":"r1","hash":"v2","step":"0"}`, "shop", "evil", 1))
-	if a.Decision != kube.Wait || a.Reason != core.Unverified || a.Need != 0 {
+	if a.Decision != workload.Wait || a.Reason != core.Unverified || a.Need != 0 {
 		t.Errorf("answer %+v, want nothing of the claim of another", a)
 	}
 	if v := b.turn.engines.acting.Decide(b.clock.Now()).Accounts[0]; v.Held != 0 || v.Reserved != 0 {
@@ -333,7 +333,7 @@ func TestARolloutThatWeFrozeGoesOn(t *testing.T) {
 	})
 	stepPause := pausedByAnalysis(1)
 	stepPause.Object["status"].(map[string]any)["pauseConditions"] = []any{map[string]any{"reason": "CanaryPauseStep"}}
-	health := shop.Run(kube.StepHealth, "Inconclusive", `{"decision":"hold"}`)
+	health := shop.Run(workload.StepHealth, "Inconclusive", `{"decision":"hold"}`)
 	cases := map[string]struct {
 		rollout, run *unstructured.Unstructured
 		pod          *corev1.Pod
@@ -348,8 +348,8 @@ func TestARolloutThatWeFrozeGoesOn(t *testing.T) {
 		"a step pauses it":         {rollout: stepPause, run: health},
 		"another analysis did":     {rollout: pausedByAnalysis(1), run: shop.Run("1", "Inconclusive", `{"latency":3}`)},
 		"at a step that is behind": {rollout: pausedByAnalysis(1), run: shop.Run("0", "Inconclusive", `{"decision":"hold"}`)},
-		"it asks again by itself":  {rollout: pausedByAnalysis(1), run: shop.Run(kube.StepHealth, "Running", `{"decision":"hold"}`)},
-		"we told it to abort":      {rollout: pausedByAnalysis(1), run: shop.Run(kube.StepHealth, "Failed", `{"decision":"abort"}`)},
+		"it asks again by itself":  {rollout: pausedByAnalysis(1), run: shop.Run(workload.StepHealth, "Running", `{"decision":"hold"}`)},
+		"we told it to abort":      {rollout: pausedByAnalysis(1), run: shop.Run(workload.StepHealth, "Failed", `{"decision":"abort"}`)},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

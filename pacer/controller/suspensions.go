@@ -15,11 +15,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/recorder"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/tracking"
 	"github.com/pullpace/pace/internal/refusal"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/metrics"
 	"github.com/pullpace/pace/pacer/wording"
 )
@@ -78,7 +79,7 @@ func (s *suspensions) namespaces() []string {
 // nobody waits for them.
 func (s *suspensions) refused(ctx context.Context, now time.Time, object client.Object, err error) {
 	pod, isPod := object.(*corev1.Pod)
-	if !refusal.Is(err) || isPod && kube.OnlyPulls(pod) {
+	if !refusal.Is(err) || isPod && inspect.OnlyPulls(pod) {
 		return
 	}
 	namespace := object.GetNamespace()
@@ -122,7 +123,7 @@ func (s *suspensions) released(now time.Time, object client.Object) {
 func hadHold(object client.Object) bool {
 	switch o := object.(type) {
 	case *corev1.Pod:
-		return !kube.OnlyPulls(o)
+		return !inspect.OnlyPulls(o)
 	case *corev1.Node:
 		return gate.NodeHeld(o)
 	}
@@ -157,7 +158,7 @@ func (s *suspensions) backsOff(now time.Time, object client.Object) bool {
 
 // holdsToEnd iterates over the pods or nodes of a hold that must end because of a suspension. What a person paused stays
 // held.
-func (s *suspensions) holdsToEnd(now time.Time, tracker *kube.Tracker, hold engine.Hold) iter.Seq2[core.PodID, client.Object] {
+func (s *suspensions) holdsToEnd(now time.Time, tracker *tracking.Tracker, hold engine.Hold) iter.Seq2[core.PodID, client.Object] {
 	return func(yield func(core.PodID, client.Object) bool) {
 		group, _ := tracker.Group(hold.Group)
 		isNodes := tracker.IsNodeGroup(hold.Group)
@@ -170,17 +171,17 @@ func (s *suspensions) holdsToEnd(now time.Time, tracker *kube.Tracker, hold engi
 		}
 		if isNodes {
 			for _, node := range tracker.HeldNodes(hold.Group) {
-				if !yield(kube.NodePodID(node), node) {
+				if !yield(inspect.NodePodID(node), node) {
 					return
 				}
 			}
 		}
 		for _, pod := range tracker.HeldPods(hold.Group) {
-			_, _, isStep := tracker.StepOf(kube.PodID(pod))
-			if isStep || gate.ForeignGate(pod) || kube.OnlyPulls(pod) {
+			_, _, isStep := tracker.StepOf(inspect.PodID(pod))
+			if isStep || gate.ForeignGate(pod) || inspect.OnlyPulls(pod) {
 				continue
 			}
-			if !yield(kube.PodID(pod), pod) {
+			if !yield(inspect.PodID(pod), pod) {
 				return
 			}
 		}

@@ -13,9 +13,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/quota"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/test/shop"
 )
 
@@ -63,7 +63,7 @@ func TestDiscoveredPullBudgetsExpireWithoutPods(t *testing.T) {
 	all := []string{"docker.io", "paused.corp", "tuned.corp", "unused.corp", "used.corp", "weekly.corp", "written.corp"}
 	expect("at first", all...)
 
-	b.clock.Step(kube.UnusedFor - time.Hour)
+	b.clock.Step(ruleset.UnusedFor - time.Hour)
 	job := shop.Pod(3, from("weekly.corp/job:1"))
 	b.createPods(job)
 	expect("an hour before", all...)
@@ -98,10 +98,10 @@ func TestOneNamespaceCannotUseUpThePullBudgets(t *testing.T) {
 	t.Parallel()
 	c := shop.Cluster().WithStatusSubresource(&v1alpha1.PullBudget{}).Build()
 	r := &registries{client: c, logins: func(context.Context, string) ([]string, error) { return nil, nil }}
-	uses := map[string]*kube.RegistryUse{}
+	uses := map[string]*ruleset.RegistryUse{}
 	pull := func(namespace string, hosts ...string) {
 		for _, host := range hosts {
-			uses[host] = &kube.RegistryUse{}
+			uses[host] = &ruleset.RegistryUse{}
 			uses[host].AddIn(namespace, 1, nil)
 		}
 	}
@@ -165,7 +165,7 @@ func TestAnEarlierPullBudgetForAPullSecretKeepsPacing(t *testing.T) {
 	if len(b.held(1)) == 0 {
 		t.Error("the pod does not wait for the exhausted quota")
 	}
-	if err := b.client.Get(t.Context(), client.ObjectKeyFromObject(earlier), earlier); err != nil || !kube.UnusedSince(earlier).IsZero() {
+	if err := b.client.Get(t.Context(), client.ObjectKeyFromObject(earlier), earlier); err != nil || !ruleset.UnusedSince(earlier).IsZero() {
 		t.Errorf("the PullBudget is gone or counts as unused: %v, %v", err, earlier.Status.Conditions)
 	}
 }

@@ -24,13 +24,13 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/pullpace/pace/internal/kube/tracking"
 	"github.com/pullpace/pace/internal/refusal"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/heartbeat"
 	"github.com/pullpace/pace/pacer/intake"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/metrics"
 	"github.com/pullpace/pace/pacer/readings"
 	"github.com/pullpace/pace/pacer/status"
@@ -94,7 +94,7 @@ type Turn struct {
 type engines struct {
 	acting  *tape.Engine
 	shadow  shadowMode
-	tracker *kube.Tracker
+	tracker *tracking.Tracker
 }
 
 // observe tells both engines what became known.

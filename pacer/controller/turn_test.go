@@ -23,11 +23,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/status"
 	"github.com/pullpace/pace/test/shop"
 )
@@ -342,7 +342,7 @@ func TestPrivateRegistriesHoldNothingAfterARestart(t *testing.T) {
 func prePullPod(i int, node string) *corev1.Pod {
 	return shop.Pod(i, func(p *corev1.Pod) {
 		p.Labels = map[string]string{v1alpha1.LabelPrePull: "next"}
-		p.OwnerReferences = []metav1.OwnerReference{{APIVersion: v1alpha1.GroupVersion().String(), Kind: kube.PrePullKind, Name: "next", UID: "next", Controller: new(true)}}
+		p.OwnerReferences = []metav1.OwnerReference{{APIVersion: v1alpha1.GroupVersion().String(), Kind: inspect.PrePullKind, Name: "next", UID: "next", Controller: new(true)}}
 		p.Spec.Containers[0].Image = "acme/web:2"
 		p.Spec.Affinity = &corev1.Affinity{NodeAffinity: &corev1.NodeAffinity{RequiredDuringSchedulingIgnoredDuringExecution: &corev1.NodeSelector{
 			NodeSelectorTerms: []corev1.NodeSelectorTerm{{MatchFields: []corev1.NodeSelectorRequirement{

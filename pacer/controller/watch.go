@@ -18,9 +18,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/cluster"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/tracking"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/argo"
-	"github.com/pullpace/pace/pacer/kube"
 )
 
 // changeOrder returns the kinds whose changes a turn observes, in that order. An object is understood through
@@ -41,7 +43,7 @@ func permittedKinds(withoutPacing bool) []client.Object {
 // watchedKinds returns an empty object of each kind that every cluster has and that the turn watches.
 func watchedKinds() []client.Object {
 	watched := []client.Object{&corev1.Namespace{}, &v1alpha1.PacePolicy{}, &v1alpha1.PullBudget{}}
-	for _, workload := range kube.Kinds() {
+	for _, workload := range workload.Kinds() {
 		if workload.Watched {
 			watched = append(watched, workload.Object)
 		}
@@ -49,19 +51,19 @@ func watchedKinds() []client.Object {
 	return append(watched, &corev1.Node{}, &corev1.Pod{})
 }
 
-func argoKinds() []client.Object { return []client.Object{kube.NewRollout(), kube.NewRun()} }
+func argoKinds() []client.Object { return []client.Object{workload.NewRollout(), workload.NewRun()} }
 
 func karpenterKinds() []client.Object {
 	pool, claim := &unstructured.Unstructured{}, &unstructured.Unstructured{}
-	pool.SetGroupVersionKind(kube.NodePoolKind())
-	claim.SetGroupVersionKind(kube.NodeClaimKind())
+	pool.SetGroupVersionKind(inspect.NodePoolKind())
+	claim.SetGroupVersionKind(inspect.NodeClaimKind())
 	return []client.Object{pool, claim}
 }
 
 // watchKinds calls see for every object of some kinds, and then for each change. synced reports whether see knows
 // all objects that were there, and stop ends it.
 func watchKinds(ctx context.Context, from cache.Informers, see func(before, after client.Object), kinds ...client.Object) (synced toolscache.InformerSynced, stop func(), err error) {
-	return kube.Watch(ctx, from, func(_ int, before, after client.Object) { see(before, after) }, kinds...)
+	return inspect.Watch(ctx, from, func(_ int, before, after client.Object) { see(before, after) }, kinds...)
 }
 
 const (
@@ -125,7 +127,7 @@ func (o optionalKinds) known(ctx context.Context) bool {
 
 func (o optionalKinds) watch(ctx context.Context) {
 	if err := o.fill(ctx); err != nil && ctx.Err() == nil {
-		log.FromContext(ctx).Error(err, "not watched: "+o.unwatched, "kind", kube.KindName(o.kinds[0]))
+		log.FromContext(ctx).Error(err, "not watched: "+o.unwatched, "kind", workload.KindName(o.kinds[0]))
 	}
 }
 
@@ -133,7 +135,7 @@ func (o optionalKinds) watch(ctx context.Context) {
 // watch goes on.
 func (o optionalKinds) fill(ctx context.Context) error {
 	own, err := cache.New(o.cluster.GetConfig(), cache.Options{
-		HTTPClient: o.cluster.GetHTTPClient(), Scheme: o.cluster.GetScheme(), Mapper: o.cluster.GetRESTMapper(), DefaultTransform: kube.TrimArgo})
+		HTTPClient: o.cluster.GetHTTPClient(), Scheme: o.cluster.GetScheme(), Mapper: o.cluster.GetRESTMapper(), DefaultTransform: tracking.TrimArgo})
 	if err != nil {
 		return err
 	}
@@ -143,7 +145,7 @@ func (o optionalKinds) fill(ctx context.Context) error {
 	}
 	go func() {
 		if err := own.Start(ctx); err != nil && ctx.Err() == nil {
-			log.FromContext(ctx).Error(err, "watch ended", "kind", kube.KindName(o.kinds[0]))
+			log.FromContext(ctx).Error(err, "watch ended", "kind", workload.KindName(o.kinds[0]))
 		}
 	}()
 	soon, cancel := context.WithTimeout(ctx, readKindsWithin)

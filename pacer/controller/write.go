@@ -12,11 +12,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/refusal"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/wording"
 )
 
@@ -139,7 +139,7 @@ func (w *writer) holdNode(ctx context.Context, node *corev1.Node, until time.Tim
 // missedNode reports whether it is too late to hold a node: it was released, or takes pods already.
 func missedNode(node *corev1.Node) bool {
 	released := !gate.NodeReleasedAt(node).IsZero()
-	return !gate.NodeHeld(node) && (released || kube.TakesPods(node))
+	return !gate.NodeHeld(node) && (released || inspect.TakesPods(node))
 }
 
 func (w *writer) releaseNode(ctx context.Context, node *corev1.Node, mark v1alpha1.ReleaseMark) error {

@@ -6,6 +6,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 )
 
@@ -17,10 +19,10 @@ const maxAdmittedImages = 12
 //
 // Deprecated: a [Preview] has the whole replacement after admission.
 func ChangedByAdmission(running, template *corev1.PodSpec) bool {
-	written := ImageUsers(template)
-	return slices.ContainsFunc(ImageUsers(running), func(c corev1.Container) bool {
+	written := inspect.ImageUsers(template)
+	return slices.ContainsFunc(inspect.ImageUsers(running), func(c corev1.Container) bool {
 		i := slices.IndexFunc(written, func(other corev1.Container) bool { return other.Name == c.Name })
-		return i < 0 || withoutVersion(c.Image) != withoutVersion(written[i].Image)
+		return i < 0 || ruleset.WithoutVersion(c.Image) != ruleset.WithoutVersion(written[i].Image)
 	})
 }
 
@@ -28,12 +30,12 @@ func ChangedByAdmission(running, template *corev1.PodSpec) bool {
 //
 // Deprecated: a [Preview] has the whole replacement after admission.
 func AdmittedImages(admitted, template *corev1.PodSpec) []v1alpha1.AdmittedImage {
-	pulls := Pulls(admitted)
-	if slices.Equal(pulls, Pulls(template)) || len(pulls) > maxAdmittedImages {
+	pulls := inspect.Pulls(admitted)
+	if slices.Equal(pulls, inspect.Pulls(template)) || len(pulls) > maxAdmittedImages {
 		return nil
 	}
 	var images []v1alpha1.AdmittedImage
-	for _, c := range ImageUsers(admitted) {
+	for _, c := range inspect.ImageUsers(admitted) {
 		image := v1alpha1.AdmittedImage{Image: c.Image, Always: c.ImagePullPolicy == corev1.PullAlways}
 		if c.ImagePullPolicy != corev1.PullNever && !slices.Contains(images, image) {
 			images = append(images, image)

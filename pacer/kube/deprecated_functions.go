@@ -10,13 +10,16 @@ import (
 	"k8s.io/utils/ptr"
 	informers "sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/workload"
 )
 
 // Follow is the former name of Watch.
 //
 // Deprecated: use [Watch].
 func Follow(ctx context.Context, c informers.Informers, see func(kind int, before, after client.Object), objects ...client.Object) (seen toolscache.InformerSynced, stop func(), err error) {
-	return Watch(ctx, c, see, objects...)
+	return inspect.Watch(ctx, c, see, objects...)
 }
 
 // Unguarded reports whether a rollout to the newest ReplicaSet deletes old pods before new ones are
@@ -26,7 +29,7 @@ func Follow(ctx context.Context, c informers.Informers, see func(kind int, befor
 //
 // Deprecated: admission gates the pods of such a rollout like any others.
 func Unguarded(d *appsv1.Deployment, newest string, sets []appsv1.ReplicaSet) bool {
-	if !DeletesFirst(d) || isAltered(d) {
+	if !workload.DeletesFirst(d) || workload.IsAltered(d) {
 		return false
 	}
 	known, oldPods := false, false
@@ -35,7 +38,7 @@ func Unguarded(d *appsv1.Deployment, newest string, sets []appsv1.ReplicaSet) bo
 		switch owner := metav1.GetControllerOf(rs); {
 		case owner == nil || owner.UID != d.UID:
 		case rs.Name == newest:
-			known = SameTemplate(d, &rs.Spec.Template)
+			known = workload.SameTemplate(d, &rs.Spec.Template)
 		case ptr.Deref(rs.Spec.Replicas, 1) > 0:
 			oldPods = true
 		}
@@ -49,5 +52,5 @@ func Unguarded(d *appsv1.Deployment, newest string, sets []appsv1.ReplicaSet) bo
 // Deprecated: it is also true for a rollout that is tried again. Use [KeepsOldPods].
 func Returned(name string, sets []appsv1.ReplicaSet) bool {
 	i := slices.IndexFunc(sets, func(rs appsv1.ReplicaSet) bool { return rs.Name == name })
-	return i >= 0 && sets[i].Annotations[historyAnnotation] != ""
+	return i >= 0 && sets[i].Annotations[workload.HistoryAnnotation] != ""
 }

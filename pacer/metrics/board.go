@@ -6,10 +6,10 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/pullpace/pace/internal/kube/tracking"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/feedback"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/shadow"
 )
 
@@ -174,8 +174,8 @@ func (b *board) Collect(out chan<- prometheus.Metric) {
 type Turn struct {
 	Decision  engine.Decision
 	State     engine.State
-	Tracker   *kube.Tracker
-	Deletions kube.Deletions
+	Tracker   *tracking.Tracker
+	Deletions tracking.Deletions
 	// Shadows is what was counted for policies that only watch. WouldHold counts the pods that they would hold now.
 	Shadows   shadow.Record
 	WouldHold map[core.Reason]int

@@ -10,11 +10,12 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
+	"github.com/pullpace/pace/internal/kube/ruleset"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/feedback"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/proof"
 )
 
@@ -108,7 +109,7 @@ func New(r prometheus.Registerer) *Metrics {
 		pulls: newPulls(r),
 	}
 	// These series start at 0, so that their first increment shows as an increase.
-	for _, kind := range kube.BypassKinds() {
+	for _, kind := range workload.BypassKinds() {
 		m.gateBypasses.WithLabelValues(string(kind))
 	}
 	for _, reason := range v1alpha1.EvictionReasons() {
@@ -154,7 +155,7 @@ func (m *Metrics) ForgetBudget(b *v1alpha1.PullBudget) {
 }
 
 // Bypassed counts a Rollout that went past its gate.
-func (m *Metrics) Bypassed(how kube.Bypass) {
+func (m *Metrics) Bypassed(how workload.Bypass) {
 	m.gateBypasses.WithLabelValues(string(how)).Inc()
 }
 
@@ -169,7 +170,7 @@ func (m *Metrics) Probed(account core.AccountID, outcome string) {
 }
 
 // Admitted counts a pod or Job that admission answered for.
-func (m *Metrics) Admitted(v kube.Verdict) {
+func (m *Metrics) Admitted(v ruleset.Verdict) {
 	answer := string(v.Reason)
 	if v.Hold {
 		answer = string(core.Held)

@@ -8,10 +8,10 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/pullpace/pace/internal/kube/tracking"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/quota"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/test/shop"
 )
 
@@ -34,7 +34,7 @@ func TestSeriesThatNameWorkloadsAreBounded(t *testing.T) {
 		}
 		state.Accounts = append(state.Accounts, s)
 	}
-	m.Show(Turn{State: state, Tracker: kube.NewTracker()})
+	m.Show(Turn{State: state, Tracker: tracking.NewTracker()})
 	naming, others, sum := 0, 0, 0.0
 	for series, value := range shop.Scrape(registry) {
 		if !strings.HasPrefix(series, "pullpace_account_window_used_units") {

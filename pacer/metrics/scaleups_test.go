@@ -9,14 +9,14 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/pullpace/pace/internal/kube/tracking"
 	"github.com/pullpace/pace/pacer/core/engine"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/test/shop"
 )
 
 // scrapeScaleUps shows a turn with these records, and returns the series about scale-ups.
 func scrapeScaleUps(m *Metrics, registry *prometheus.Registry, records ...engine.ScaleUp) map[string]float64 {
-	m.Show(Turn{State: engine.State{ScaleUps: records}, Tracker: kube.NewTracker()})
+	m.Show(Turn{State: engine.State{ScaleUps: records}, Tracker: tracking.NewTracker()})
 	series := shop.Scrape(registry)
 	maps.DeleteFunc(series, func(name string, _ float64) bool { return !strings.HasPrefix(name, "pullpace_scale_up_") })
 	return series

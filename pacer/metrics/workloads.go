@@ -8,11 +8,12 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/pullpace/pace/internal/kube/tracking"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/quota"
-	"github.com/pullpace/pace/pacer/kube"
 )
 
 // Only the workloads that spent most, and those with most held pods, have series of their own. The others are summed
@@ -75,7 +76,7 @@ func (b *board) collectUsed(out chan<- prometheus.Metric, used []usedUnits) {
 	unname := func(l labels) labels { return labels{l[0], unnamed, unnamed} }
 	all := make([]share, 0, len(used))
 	for _, u := range used {
-		owner, ok := kube.ParseOwner(u.workload)
+		owner, ok := workload.ParseOwner(u.workload)
 		workload := labels{string(u.account), owner.Namespace, owner.Kind + "/" + owner.Name}
 		if !ok {
 			workload = unname(workload)
@@ -97,7 +98,7 @@ type heldGroup struct {
 }
 
 // holds records the held pods. Held nodes have a metric of their own.
-func (b *board) holds(next *snapshot, d engine.Decision, t *kube.Tracker) {
+func (b *board) holds(next *snapshot, d engine.Decision, t *tracking.Tracker) {
 	next.held = make([]heldGroup, 0, len(d.Holds))
 	for _, h := range d.Holds {
 		g, ok := t.Group(h.Group)
@@ -109,7 +110,7 @@ func (b *board) holds(next *snapshot, d engine.Decision, t *kube.Tracker) {
 }
 
 // deletions records the held deletions.
-func (b *board) deletions(next *snapshot, held kube.Deletions) {
+func (b *board) deletions(next *snapshot, held tracking.Deletions) {
 	for _, state := range []v1alpha1.DeletionState{v1alpha1.DeletionQueued, v1alpha1.DeletionPulling, v1alpha1.DeletionFailing} {
 		next.add(b.heldDeletions, float64(held.Held[state]), string(state))
 	}
@@ -134,11 +135,11 @@ func (b *board) collectHeld(out chan<- prometheus.Metric, held []heldGroup) {
 	for _, h := range held {
 		class := h.class.String()
 		reasons[[2]string{string(h.reason), class}] += h.pods
-		workload := others
-		if owner, ok := kube.ParseOwner(h.workload); ok { // an owner may have any kind
-			workload = labels{owner.Namespace, owner.Kind, owner.Name, class}
+		of := others
+		if owner, ok := workload.ParseOwner(h.workload); ok { // an owner may have any kind
+			of = labels{owner.Namespace, owner.Kind, owner.Name, class}
 		}
-		all = append(all, share{labels: workload, n: float64(h.pods), expiry: h.expiry})
+		all = append(all, share{labels: of, n: float64(h.pods), expiry: h.expiry})
 	}
 	for reason, n := range reasons {
 		out <- b.heldPods.sample(float64(n), reason[:]...)

@@ -8,8 +8,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/kube"
 )
 
 // A container that runs nothing cannot succeed, so every pre-pull pod ends in a status that alerts report. The Puller deletes
@@ -31,7 +31,7 @@ type endedPod struct {
 // hasEnded reports whether kubectl shows a pod as failed, or is about to. A pod whose first image arrived and whose second
 // cannot be pulled is still Pending, but shows the Error of its first container.
 func hasEnded(pod *corev1.Pod) bool {
-	if kube.Finished(pod) || stageOf(pod) == arrived {
+	if inspect.Finished(pod) || stageOf(pod) == arrived {
 		return true
 	}
 	return stageOf(pod) == failing && slices.ContainsFunc(pod.Status.ContainerStatuses, func(c corev1.ContainerStatus) bool {

@@ -15,9 +15,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/pullpace/pace/internal/kube/estimate"
+	"github.com/pullpace/pace/internal/kube/inspect"
+	kubeworkload "github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/packed"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/kube"
 )
 
 const (
@@ -42,7 +44,7 @@ type newNode struct {
 
 // usage is a workload whose pods run in a pool of nodes.
 type usage struct {
-	workload kube.Owner
+	workload kubeworkload.Owner
 	pool     string
 }
 
@@ -71,7 +73,7 @@ func (p *Puller) fillNewNodes(ctx context.Context, prePull *v1alpha1.PrePull, no
 			return err
 		}
 		var own []*corev1.Pod
-		var missing []kube.Place
+		var missing []estimate.Place
 		own, pods, missing = assign(prePull, plan, nodes, used.pool, pods)
 		if len(missing) > 0 {
 			p.leaveHalf(ctx, prePull, plan, missing, out)
@@ -100,15 +102,15 @@ func (p *Puller) fillNewNodes(ctx context.Context, prePull *v1alpha1.PrePull, no
 // assign keeps in a plan only the new nodes of a pool that get its images now: each node gets one workload at a time.
 // Of pods, which bring images to new nodes already, own are those of this plan and others the rest. missing are the
 // nodes of the plan that have no pod yet.
-func assign(prePull *v1alpha1.PrePull, plan *plan, nodes map[string]*newNode, pool string, pods []*corev1.Pod) (own, others []*corev1.Pod, missing []kube.Place) {
-	var chosen []kube.Place
+func assign(prePull *v1alpha1.PrePull, plan *plan, nodes map[string]*newNode, pool string, pods []*corev1.Pod) (own, others []*corev1.Pod, missing []estimate.Place) {
+	var chosen []estimate.Place
 	for _, place := range plan.nodes {
 		node := nodes[place.Node]
 		if node == nil || node.pool != pool {
 			continue
 		}
 		node.wanted, node.lacks = true, node.lacks || !place.Has
-		i := slices.IndexFunc(pods, func(pod *corev1.Pod) bool { return kube.TargetOf(pod) == place.Node })
+		i := slices.IndexFunc(pods, func(pod *corev1.Pod) bool { return inspect.TargetOf(pod) == place.Node })
 		busy := i >= 0 || node.served || node.podsStart
 		switch {
 		case i >= 0 && pods[i].Name == plan.podName(prePull, place.Node):
@@ -126,7 +128,7 @@ func assign(prePull *v1alpha1.PrePull, plan *plan, nodes map[string]*newNode, po
 }
 
 // forWorkload returns a PrePull that brings the images of a workload to all nodes that it may use.
-func forWorkload(prePull *v1alpha1.PrePull, workload kube.Owner) *v1alpha1.PrePull {
+func forWorkload(prePull *v1alpha1.PrePull, workload kubeworkload.Owner) *v1alpha1.PrePull {
 	one := prePull.DeepCopy()
 	one.Spec.NewNodes, one.Spec.Nodes = false, new(intstr.FromString(v1alpha1.AllNodes))
 	one.Spec.Workload = &v1alpha1.PrePullWorkload{Kind: workload.Kind, Name: workload.Name}
@@ -143,7 +145,7 @@ func (p *Puller) findNewNodes(ctx context.Context, namespace string, now time.Ti
 	poolOf, nodes := map[string]string{}, map[string]*newNode{}
 	for i := range allNodes.Items {
 		node := &allNodes.Items[i]
-		poolOf[node.Name] = kube.PoolName(node.Labels)
+		poolOf[node.Name] = inspect.PoolName(node.Labels)
 		if now.Sub(node.CreationTimestamp.Time) < newFor {
 			nodes[node.Name] = &newNode{pool: poolOf[node.Name]}
 		}
@@ -153,14 +155,14 @@ func (p *Puller) findNewNodes(ctx context.Context, namespace string, now time.Ti
 	}
 	counts := map[usage]int{}
 	err := packed.Each(ctx, p.Client, func(pod *corev1.Pod) {
-		if pod.Spec.NodeName == "" || kube.OnlyPulls(pod) || kube.Finished(pod) {
+		if pod.Spec.NodeName == "" || inspect.OnlyPulls(pod) || inspect.Finished(pod) {
 			return
 		}
-		if node := nodes[pod.Spec.NodeName]; node != nil && !kube.Started(pod) && len(kube.Failing(pod)) == 0 {
+		if node := nodes[pod.Spec.NodeName]; node != nil && !inspect.Started(pod) && len(inspect.Failing(pod)) == 0 {
 			node.podsStart = true
 		}
-		owner := kube.OwnerOf(pod)
-		if kind := kube.KindOf(owner.Kind); pod.Namespace == namespace && kind.Serves && kind.Object != nil {
+		owner := kubeworkload.OwnerOf(pod)
+		if kind := kubeworkload.KindOf(owner.Kind); pod.Namespace == namespace && kind.Serves && kind.Object != nil {
 			counts[usage{workload: owner, pool: poolOf[pod.Spec.NodeName]}]++
 		}
 	})
@@ -175,7 +177,7 @@ func (p *Puller) findNewNodes(ctx context.Context, namespace string, now time.Ti
 
 // leaveHalf takes missing nodes out of a plan until half of each limit stays free: nobody asked for these images, and
 // others may need the pulls. Limit 10, 6 left: one node gets its pull now.
-func (p *Puller) leaveHalf(ctx context.Context, prePull *v1alpha1.PrePull, plan *plan, missing []kube.Place, out *outcome) {
+func (p *Puller) leaveHalf(ctx context.Context, prePull *v1alpha1.PrePull, plan *plan, missing []estimate.Place, out *outcome) {
 	affordable := len(missing)
 	quote, err := p.price(ctx, prePull, plan, missing)
 	if err != nil {
@@ -194,5 +196,5 @@ func (p *Puller) leaveHalf(ctx context.Context, prePull *v1alpha1.PrePull, plan 
 	}
 	later := missing[affordable:]
 	out.held = out.held || len(later) > 0
-	plan.nodes = slices.DeleteFunc(plan.nodes, func(place kube.Place) bool { return slices.Contains(later, place) })
+	plan.nodes = slices.DeleteFunc(plan.nodes, func(place estimate.Place) bool { return slices.Contains(later, place) })
 }

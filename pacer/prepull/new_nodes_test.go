@@ -11,8 +11,9 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/test/shop"
 )
 
@@ -24,7 +25,7 @@ func forNewNodes() *v1alpha1.PrePull {
 // inPool puts a node into a pool and says how long ago it joined.
 func inPool(pool string, age time.Duration) func(*corev1.Node) {
 	return func(n *corev1.Node) {
-		n.Labels[kube.LabelNodePool], n.CreationTimestamp = pool, metav1.NewTime(shop.Start.Add(-age))
+		n.Labels[inspect.LabelNodePool], n.CreationTimestamp = pool, metav1.NewTime(shop.Start.Add(-age))
 	}
 }
 
@@ -71,7 +72,7 @@ func TestNewNodesGetWhatTheirPoolRunsMostUsedFirst(t *testing.T) {
 	for _, want := range []string{"web", "api"} {
 		prePull := w.lookForNewNodes()
 		pods := w.pods()
-		if len(pods) != 1 || kube.TargetOf(pods[0]) != "new" || pods[0].Spec.Containers[0].Image != "acme/"+want+":1" {
+		if len(pods) != 1 || inspect.TargetOf(pods[0]) != "new" || pods[0].Spec.Containers[0].Image != "acme/"+want+":1" {
 			t.Fatalf("%d pods, want one that brings %s to the new node", len(pods), want)
 		}
 		if prePull.Status.Nodes != 1 || prePull.Status.Ready != 0 || prePull.Status.Waiting != 1 {
@@ -116,7 +117,7 @@ func TestNewNodesLeaveHalfOfALimitToOthers(t *testing.T) {
 		objects = append(objects, node(fmt.Sprint("new", i), inPool("", time.Minute)))
 	}
 	w := makeWorld(t, objects...)
-	w.puller.Price = func(_ context.Context, _ kube.Template, pods int) (v1alpha1.PodQuote, error) {
+	w.puller.Price = func(_ context.Context, _ ruleset.Template, pods int) (v1alpha1.PodQuote, error) {
 		needs := v1alpha1.Range{Min: int64(pods), Max: int64(pods)}
 		return v1alpha1.PodQuote{Accounts: []v1alpha1.QuotedAccount{{Account: "docker.io/anonymous", Needs: needs, Free: new(int64(6)), Limit: 10}}}, nil
 	}

@@ -14,11 +14,11 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/core/quota"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/wording"
 )
 
@@ -72,7 +72,7 @@ func (o *outcome) count(pod *corev1.Pod) {
 	case failing:
 		o.Failing++
 		if len(o.Failures) < maxFailures {
-			pull := kube.Failing(pod)[0]
+			pull := inspect.Failing(pod)[0]
 			o.Failures = append(o.Failures, v1alpha1.PrePullFailure{Node: pod.Spec.NodeName, Image: string(pull.Image), Class: string(pull.Class), Message: wording.Cut(pull.Message, maxText)})
 		}
 	}

@@ -16,12 +16,14 @@ import (
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/estimate"
+	"github.com/pullpace/pace/internal/kube/inspect"
+	kubeworkload "github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/packed"
 	"github.com/pullpace/pace/internal/redact"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/intake"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/wording"
 )
 
@@ -31,7 +33,7 @@ type plan struct {
 	pods   corev1.PodSpec
 	images []string
 	// nodes get the images, the most needed first.
-	nodes []kube.Place
+	nodes []estimate.Place
 	// leftOut counts further nodes that should get them and cannot pull now.
 	leftOut int
 }
@@ -74,7 +76,7 @@ func (p *Puller) plan(ctx context.Context, prePull *v1alpha1.PrePull, chosen map
 		}
 		out.pods = read.Spec.Template.Spec
 		if named.Kind != "DaemonSet" {
-			if running, err = p.nodesOf(ctx, kube.Owner{Kind: kind, Namespace: prePull.Namespace, Name: named.Name}); err != nil {
+			if running, err = p.nodesOf(ctx, kubeworkload.Owner{Kind: kind, Namespace: prePull.Namespace, Name: named.Name}); err != nil {
 				return nil, err
 			}
 			count = intake.AheadOn(len(running), int(ptr.Deref(read.Spec.Replicas, 1)), int(v1alpha1.DefaultMinNodes))
@@ -100,8 +102,8 @@ func (p *Puller) plan(ctx context.Context, prePull *v1alpha1.PrePull, chosen map
 func (p *Puller) readWorkload(ctx context.Context, namespace, kind, name string) (*workload, error) {
 	object := &unstructured.Unstructured{}
 	object.SetGroupVersionKind(schema.GroupVersionKind{Group: "apps", Version: "v1", Kind: kind})
-	if kind == kube.RolloutKind {
-		object = kube.NewRollout()
+	if kind == kubeworkload.RolloutKind {
+		object = kubeworkload.NewRollout()
 	}
 	switch err := p.Live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, object); {
 	case apierrors.IsNotFound(err), meta.IsNoMatchError(err):
@@ -115,7 +117,7 @@ func (p *Puller) readWorkload(ctx context.Context, namespace, kind, name string)
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, &read); err != nil {
 		return nil, cause(reasonNoWorkload, "%s %q cannot be read: %v", kind, name, err)
 	}
-	if ref := read.Spec.WorkloadRef; ref != nil && kind == kube.RolloutKind {
+	if ref := read.Spec.WorkloadRef; ref != nil && kind == kubeworkload.RolloutKind {
 		referenced, err := p.readWorkload(ctx, namespace, ref.Kind, ref.Name)
 		if err != nil {
 			return nil, err
@@ -126,10 +128,10 @@ func (p *Puller) readWorkload(ctx context.Context, namespace, kind, name string)
 }
 
 // nodesOf returns the names of the nodes on which pods of a workload run.
-func (p *Puller) nodesOf(ctx context.Context, owner kube.Owner) (map[string]bool, error) {
+func (p *Puller) nodesOf(ctx context.Context, owner kubeworkload.Owner) (map[string]bool, error) {
 	nodes := map[string]bool{}
 	err := packed.Each(ctx, p.Client, func(pod *corev1.Pod) {
-		if runs(pod) && kube.OwnerOf(pod) == owner {
+		if runs(pod) && kubeworkload.OwnerOf(pod) == owner {
 			nodes[pod.Spec.NodeName] = true
 		}
 	}, client.InNamespace(owner.Namespace))
@@ -140,13 +142,13 @@ func (p *Puller) nodesOf(ctx context.Context, owner kube.Owner) (map[string]bool
 }
 
 func runs(pod *corev1.Pod) bool {
-	return pod.Spec.NodeName != "" && pod.DeletionTimestamp == nil && !kube.Finished(pod)
+	return pod.Spec.NodeName != "" && pod.DeletionTimestamp == nil && !inspect.Finished(pod)
 }
 
 // apply changes the pods as a PrePull says: their images, and what they need to pull them.
 func (p *plan) apply(spec *v1alpha1.PrePullSpec) error {
 	for i, image := range spec.Images {
-		if _, _, ok := kube.NormalImage(image.Image); !ok {
+		if _, _, ok := inspect.NormalImage(image.Image); !ok {
 			return cause(reasonInvalid, "spec.images[%d]: %q is not an image reference", i, redact.Value(image.Image))
 		}
 		if image.Container == "" {
@@ -177,12 +179,12 @@ func (p *plan) apply(spec *v1alpha1.PrePullSpec) error {
 
 // choose plans for count of the places, or for all if count is 0. Those come first on which pods run already, then
 // those that have the images or are getting them.
-func (p *plan) choose(places []kube.Place, running, chosen map[string]bool, count int) {
+func (p *plan) choose(places []estimate.Place, running, chosen map[string]bool, count int) {
 	all := len(places)
 	if count == 0 {
 		count = all
 	}
-	places = slices.DeleteFunc(places, func(place kube.Place) bool { return place.Barred })
+	places = slices.DeleteFunc(places, func(place estimate.Place) bool { return place.Barred })
 	nodes := make([]engine.PrePullNode, len(places))
 	for i, place := range places {
 		nodes[i] = engine.PrePullNode{Zone: place.Zone, Runs: running[place.Node], Has: place.Has || chosen[place.Node], Room: place.Takes}

@@ -10,15 +10,15 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/pullpod"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 )
 
 // imagesOf returns the images that pods pull, as the pods name them, each once.
 func imagesOf(spec *corev1.PodSpec) (images []string) {
-	for _, c := range kube.ImageUsers(spec) {
+	for _, c := range inspect.ImageUsers(spec) {
 		if c.Image != "" && c.ImagePullPolicy != corev1.PullNever && !slices.Contains(images, c.Image) {
 			images = append(images, c.Image)
 		}
@@ -33,7 +33,7 @@ func (p *plan) pod(prePull *v1alpha1.PrePull, node string, now time.Time) *corev
 	pod.Namespace = prePull.Namespace
 	pod.Name = p.podName(prePull, node)
 	pod.Labels[v1alpha1.LabelPrePull] = labelOf(prePull)
-	pod.OwnerReferences = []metav1.OwnerReference{{APIVersion: v1alpha1.GroupVersion().String(), Kind: kube.PrePullKind, Name: prePull.Name, UID: prePull.UID, Controller: new(true)}}
+	pod.OwnerReferences = []metav1.OwnerReference{{APIVersion: v1alpha1.GroupVersion().String(), Kind: inspect.PrePullKind, Name: prePull.Name, UID: prePull.UID, Controller: new(true)}}
 	gate.Hold(pod, now, v1alpha1.DefaultMaxHold)
 	return pod
 }
@@ -48,7 +48,7 @@ func (p *Puller) create(ctx context.Context, pod *corev1.Pod) error {
 // there is one pod for them at most, even if an admission webhook changes how the pod names them.
 func (p *plan) podName(prePull *v1alpha1.PrePull, node string) string {
 	name := strings.TrimRight(prePull.Name[:min(len(prePull.Name), 40)], "-.")
-	return "pre-pull-" + name + "-" + kube.Digest([]any{prePull.UID, node, p.images})
+	return "pre-pull-" + name + "-" + inspect.Digest([]any{prePull.UID, node, p.images})
 }
 
 // labelOf returns a PrePull's name for a label. Labels are shorter than names may be: a longer name becomes a digest.
@@ -56,7 +56,7 @@ func labelOf(prePull *v1alpha1.PrePull) string {
 	if len(prePull.Name) <= 63 {
 		return prePull.Name
 	}
-	return kube.Digest(prePull.Name)
+	return inspect.Digest(prePull.Name)
 }
 
 // stage says how far a pod is with its images.
@@ -73,9 +73,9 @@ func stageOf(pod *corev1.Pod) stage {
 	switch {
 	case gate.Gated(pod):
 		return waiting
-	case kube.Started(pod):
+	case inspect.Started(pod):
 		return arrived
-	case len(kube.Failing(pod)) > 0:
+	case len(inspect.Failing(pod)) > 0:
 		return failing
 	}
 	return pulling
@@ -120,7 +120,7 @@ const (
 // stale reports whether a pod must be deleted, and replaced if its node still lacks images: its images are not those of
 // the plan any more, its hold ends soon, it found no room, or it ended without its images.
 func (p *plan) stale(prePull *v1alpha1.PrePull, pod *corev1.Pod, now time.Time) bool {
-	if pod.Name != p.podName(prePull, kube.TargetOf(pod)) {
+	if pod.Name != p.podName(prePull, inspect.TargetOf(pod)) {
 		return true
 	}
 	switch stageOf(pod) {
@@ -130,5 +130,5 @@ func (p *plan) stale(prePull *v1alpha1.PrePull, pod *corev1.Pod, now time.Time) 
 	case arrived:
 		return false
 	}
-	return (kube.Finished(pod) || pod.Spec.NodeName == "") && now.Sub(gate.ReleasedAt(pod)) > giveUpAfter
+	return (inspect.Finished(pod) || pod.Spec.NodeName == "") && now.Sub(gate.ReleasedAt(pod)) > giveUpAfter
 }

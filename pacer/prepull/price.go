@@ -13,9 +13,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
+	"github.com/pullpace/pace/internal/kube/estimate"
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/ruleset"
+	kubeworkload "github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/quota"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/wording"
 )
 
@@ -44,12 +47,12 @@ func (p *Puller) estimate(ctx context.Context, prePull *v1alpha1.PrePull, plan *
 }
 
 // missing returns the nodes that lack an image and are not in begun.
-func (p *plan) missing(begun map[string]bool) []kube.Place {
-	return slices.DeleteFunc(slices.Clone(p.nodes), func(place kube.Place) bool { return place.Has || begun[place.Node] })
+func (p *plan) missing(begun map[string]bool) []estimate.Place {
+	return slices.DeleteFunc(slices.Clone(p.nodes), func(place estimate.Place) bool { return place.Has || begun[place.Node] })
 }
 
 // price quotes the pulls that bring the images of a plan to some nodes.
-func (p *Puller) price(ctx context.Context, prePull *v1alpha1.PrePull, plan *plan, nodes []kube.Place) (v1alpha1.PodQuote, error) {
+func (p *Puller) price(ctx context.Context, prePull *v1alpha1.PrePull, plan *plan, nodes []estimate.Place) (v1alpha1.PodQuote, error) {
 	var namespace corev1.Namespace
 	if err := p.Client.Get(ctx, client.ObjectKey{Name: prePull.Namespace}, &namespace); err != nil {
 		return v1alpha1.PodQuote{}, fmt.Errorf("reading the namespace: %w", err)
@@ -61,8 +64,8 @@ func (p *Puller) price(ctx context.Context, prePull *v1alpha1.PrePull, plan *pla
 	}
 	pod.Spec.Affinity.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution.NodeSelectorTerms = []corev1.NodeSelectorTerm{
 		{MatchExpressions: []corev1.NodeSelectorRequirement{hostnames}}}
-	return p.Price(ctx, kube.Template{
-		Namespace: &namespace, Owner: kube.Owner{Kind: kube.PrePullKind, Namespace: prePull.Namespace, Name: prePull.Name},
+	return p.Price(ctx, ruleset.Template{
+		Namespace: &namespace, Owner: kubeworkload.Owner{Kind: inspect.PrePullKind, Namespace: prePull.Namespace, Name: prePull.Name},
 		Pods: &corev1.PodTemplateSpec{Spec: pod.Spec}, EachNode: true,
 	}, len(nodes))
 }

@@ -23,9 +23,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/recorder"
 
+	"github.com/pullpace/pace/internal/kube/estimate"
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/intake"
-	"github.com/pullpace/pace/pacer/kube"
 )
 
 const (
@@ -45,10 +47,10 @@ type Options struct {
 	Events recorder.EventRecorder
 	Clock  clock.PassiveClock
 	// Fleet knows all nodes and what is on them. Ready returns an error until it is complete.
-	Fleet *kube.Fleet
+	Fleet *estimate.Fleet
 	Ready func() error
 	// Price quotes what it takes to start so many pods of a template now.
-	Price func(context.Context, kube.Template, int) (v1alpha1.PodQuote, error)
+	Price func(context.Context, ruleset.Template, int) (v1alpha1.PodQuote, error)
 }
 
 // Puller carries out PrePulls. It runs on the leader.
@@ -68,7 +70,7 @@ func New(o Options) *Puller {
 
 // Start looks at PrePulls until ctx ends. It implements manager.Runnable.
 func (p *Puller) Start(ctx context.Context) error {
-	kind := v1alpha1.GroupVersion().WithKind(kube.PrePullKind)
+	kind := v1alpha1.GroupVersion().WithKind(inspect.PrePullKind)
 	kindKnown := func(context.Context) (bool, error) {
 		_, err := p.Client.RESTMapper().RESTMapping(kind.GroupKind(), kind.Version)
 		if err != nil && !meta.IsNoMatchError(err) {
@@ -79,7 +81,7 @@ func (p *Puller) Start(ctx context.Context) error {
 	if wait.PollUntilContextCancel(ctx, kindEvery, true, kindKnown) != nil {
 		return nil // ctx ended first
 	}
-	return kube.Repeat(ctx, lookEvery, "images not pre-pulled", p.look)
+	return inspect.Repeat(ctx, lookEvery, "images not pre-pulled", p.look)
 }
 
 // look takes every PrePull one step further.
@@ -139,7 +141,7 @@ func (p *Puller) carryOut(ctx context.Context, prePull *v1alpha1.PrePull) error 
 	}
 	chosen := map[string]bool{}
 	for _, pod := range pods {
-		chosen[kube.TargetOf(pod)] = true
+		chosen[inspect.TargetOf(pod)] = true
 	}
 	plan, err := p.plan(ctx, prePull, chosen)
 	if noPlan, ok := errors.AsType[*causeError](err); ok {
@@ -168,7 +170,7 @@ func (p *Puller) isEnforced(ctx context.Context, name string) (bool, error) {
 	if err := errors.Join(p.Client.Get(ctx, client.ObjectKey{Name: name}, &namespace), p.Client.List(ctx, &policies)); err != nil {
 		return false, fmt.Errorf("reading the mode of its namespace: %w", err)
 	}
-	rules, _ := kube.NewRules(nil, policies.Items) // an invalid policy enforces nothing
+	rules, _ := ruleset.NewRules(nil, policies.Items) // an invalid policy enforces nothing
 	return len(rules.EnforcedBy(&namespace)) > 0, nil
 }
 
@@ -195,7 +197,7 @@ func (p *Puller) podsOf(ctx context.Context, prePull *v1alpha1.PrePull) (out []*
 	}
 	for i := range pods.Items {
 		pod := &pods.Items[i]
-		if kube.OnlyPulls(pod) && pod.OwnerReferences[0].UID == prePull.UID && pod.DeletionTimestamp == nil {
+		if inspect.OnlyPulls(pod) && pod.OwnerReferences[0].UID == prePull.UID && pod.DeletionTimestamp == nil {
 			out = append(out, pod)
 		}
 	}
@@ -207,9 +209,9 @@ func (p *Puller) podsOf(ctx context.Context, prePull *v1alpha1.PrePull) (out []*
 func (p *Puller) bring(ctx context.Context, prePull *v1alpha1.PrePull, plan *plan, pods []*corev1.Pod, now time.Time, out *outcome) {
 	podOn := map[string]*corev1.Pod{}
 	for _, pod := range pods {
-		podOn[kube.TargetOf(pod)] = pod
+		podOn[inspect.TargetOf(pod)] = pod
 	}
-	var lacking []kube.Place
+	var lacking []estimate.Place
 	for _, place := range plan.nodes {
 		pod := podOn[place.Node]
 		delete(podOn, place.Node)

@@ -21,11 +21,13 @@ import (
 	clocktesting "k8s.io/utils/clock/testing"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/estimate"
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/internal/pullpod"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/intake"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/test/shop"
 )
 
@@ -34,7 +36,7 @@ type world struct {
 	t      *testing.T
 	client client.Client
 	clock  *clocktesting.FakeClock
-	fleet  *kube.Fleet
+	fleet  *estimate.Fleet
 	puller *Puller
 	events *events.FakeRecorder
 }
@@ -45,9 +47,9 @@ const nextImage = "docker.io/acme/web:2"
 func makeWorld(t *testing.T, objects ...client.Object) *world {
 	t.Helper()
 	c := shop.Cluster(append(objects, shop.Namespace(nil))...).WithStatusSubresource(&v1alpha1.PrePull{}).Build()
-	w := &world{t: t, client: c, clock: clocktesting.NewFakeClock(shop.Start), fleet: kube.NewFleet(), events: events.NewFakeRecorder(1000)}
+	w := &world{t: t, client: c, clock: clocktesting.NewFakeClock(shop.Start), fleet: estimate.NewFleet(), events: events.NewFakeRecorder(1000)}
 	w.puller = New(Options{Client: c, Live: c, Events: w.events, Clock: w.clock, Fleet: w.fleet, Ready: func() error { return nil },
-		Price: func(_ context.Context, _ kube.Template, pods int) (v1alpha1.PodQuote, error) {
+		Price: func(_ context.Context, _ ruleset.Template, pods int) (v1alpha1.PodQuote, error) {
 			return v1alpha1.PodQuote{Pods: int32(pods), Accounts: []v1alpha1.QuotedAccount{{Account: "docker.io/anonymous"}}}, nil
 		}})
 	for _, o := range objects {
@@ -133,7 +135,7 @@ func (w *world) release(p *corev1.Pod) {
 // too.
 func (w *world) pull(p *corev1.Pod, listed bool) {
 	w.t.Helper()
-	p.Spec.NodeName, p.Status.Phase = kube.TargetOf(p), corev1.PodFailed
+	p.Spec.NodeName, p.Status.Phase = inspect.TargetOf(p), corev1.PodFailed
 	p.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "image-0", State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Reason: "StartError", ExitCode: 128, FinishedAt: metav1.NewTime(w.clock.Now())}}}}
 	w.write(p)
 	if listed {
@@ -197,8 +199,8 @@ func TestImagesComeToAsManyNodesAsTheNextPodsStandOn(t *testing.T) {
 	}
 	runs := false
 	for _, p := range pods {
-		runs = runs || kube.TargetOf(p) == "n005"
-		if !gate.Gated(p) || !kube.OnlyPulls(p) || p.Spec.Containers[0].Image != "acme/web:2" || p.Spec.Containers[0].Command[0] != pullpod.Command {
+		runs = runs || inspect.TargetOf(p) == "n005"
+		if !gate.Gated(p) || !inspect.OnlyPulls(p) || p.Spec.Containers[0].Image != "acme/web:2" || p.Spec.Containers[0].Command[0] != pullpod.Command {
 			t.Errorf("pod %+v: want one of the next image that waits at our gate and runs nothing", p.Spec)
 		}
 		w.release(p)
@@ -247,7 +249,7 @@ func TestNodesThatCannotPullNowAreLeftOut(t *testing.T) {
 			t.Parallel()
 			w := makeWorld(t, node("good"), node("bad", edit), shop.Deployment(), podOn(1, "bad"), makePrePull(func(p *v1alpha1.PrePull) { p.Spec.Nodes = new(intstr.FromString(v1alpha1.AllNodes)) }))
 			w.look()
-			if pods := w.pods(); len(pods) != 1 || kube.TargetOf(pods[0]) != "good" {
+			if pods := w.pods(); len(pods) != 1 || inspect.TargetOf(pods[0]) != "good" {
 				t.Errorf("%d pods, want one for the good node alone", len(pods))
 			}
 		})
@@ -272,10 +274,10 @@ func TestAllNodesGetTheImageInTheEnd(t *testing.T) {
 			waits, seen := 0, map[string]bool{}
 			pods := w.pods()
 			for _, p := range pods {
-				if seen[kube.TargetOf(p)] {
-					t.Fatalf("seed %d: two pods for %s", seed, kube.TargetOf(p))
+				if seen[inspect.TargetOf(p)] {
+					t.Fatalf("seed %d: two pods for %s", seed, inspect.TargetOf(p))
 				}
-				seen[kube.TargetOf(p)] = true
+				seen[inspect.TargetOf(p)] = true
 				if gate.Gated(p) {
 					waits++
 				}
@@ -284,7 +286,7 @@ func TestAllNodesGetTheImageInTheEnd(t *testing.T) {
 				case gate.Gated(p):
 					w.release(p)
 				case p.Status.Phase == "":
-					pulls[kube.TargetOf(p)]++
+					pulls[inspect.TargetOf(p)]++
 					w.pull(p, did == 1)
 				}
 			}
@@ -374,7 +376,7 @@ func TestAKeptPrePullBringsImagesToNewNodes(t *testing.T) {
 	w.clock.Step(keptEvery)
 	prePull := w.look()
 	begun := slices.DeleteFunc(w.pods(), func(p *corev1.Pod) bool { return !gate.Gated(p) })
-	if len(begun) != 1 || kube.TargetOf(begun[0]) != "n2" || ready(prePull).Status != metav1.ConditionFalse {
+	if len(begun) != 1 || inspect.TargetOf(begun[0]) != "n2" || ready(prePull).Status != metav1.ConditionFalse {
 		t.Errorf("%d pods wait, status %+v; want one for the new node", len(begun), prePull.Status)
 	}
 }
@@ -400,7 +402,7 @@ func TestOnlyWhatIsNotBegunIsPriced(t *testing.T) {
 	t.Parallel()
 	w := makeWorld(t, append(nodes(14), makePrePull(func(p *v1alpha1.PrePull) { p.Spec.Workload, p.Spec.Images[0].Container = nil, "" }))...)
 	var asked []int
-	w.puller.Price = func(_ context.Context, _ kube.Template, pods int) (v1alpha1.PodQuote, error) {
+	w.puller.Price = func(_ context.Context, _ ruleset.Template, pods int) (v1alpha1.PodQuote, error) {
 		asked = append(asked, pods)
 		end := metav1.NewTime(shop.Start.Add(time.Hour))
 		return v1alpha1.PodQuote{Finish: v1alpha1.Forecast{From: end, To: end}}, nil

@@ -16,12 +16,13 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/internal/packed"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/core/quota"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/registry"
 )
 
@@ -41,7 +42,7 @@ type Audit struct {
 	// report is called with how many images of a PullBudget are lost.
 	report func(budget string, lost int)
 	pace   *rate.Limiter
-	known  map[kube.Budgeted]*finding
+	known  map[ruleset.Budgeted]*finding
 	// retryAt has the PullBudgets whose registries have throttled the audit, and when it may ask them again.
 	retryAt map[string]time.Time
 }
@@ -66,13 +67,13 @@ func (f *finding) due() time.Time {
 func NewAudit(c client.Client, open Open, now func() time.Time, report func(budget string, lost int)) *Audit {
 	return &Audit{
 		client: c, open: open, now: now, report: report, pace: rate.NewLimiter(auditRate, auditRate),
-		known: map[kube.Budgeted]*finding{}, retryAt: map[string]time.Time{},
+		known: map[ruleset.Budgeted]*finding{}, retryAt: map[string]time.Time{},
 	}
 }
 
 // Start asks until ctx ends.
 func (a *Audit) Start(ctx context.Context) error {
-	return kube.Repeat(ctx, auditLook, "running images not audited", a.look)
+	return inspect.Repeat(ctx, auditLook, "running images not audited", a.look)
 }
 
 // look asks for the images that are due, and writes what is known into the status.
@@ -88,10 +89,10 @@ func (a *Audit) look(ctx context.Context) error {
 	}
 	schema1, schema1Next := true, true // all nodes read it, now and after an upgrade
 	for i := range nodes.Items {
-		now, next := kube.ReadsSchema1(&nodes.Items[i])
+		now, next := inspect.ReadsSchema1(&nodes.Items[i])
 		schema1, schema1Next = schema1 && now, schema1Next && next
 	}
-	maps.DeleteFunc(a.known, func(image kube.Budgeted, _ *finding) bool { return !slices.Contains(running[image.Budget], image) })
+	maps.DeleteFunc(a.known, func(image ruleset.Budgeted, _ *finding) bool { return !slices.Contains(running[image.Budget], image) })
 	maps.DeleteFunc(a.retryAt, func(_ string, at time.Time) bool { return !a.now().Before(at) })
 	deadline := a.now().Add(auditLook) // the status must not wait until all are asked for
 	for i := range budgets.Items {
@@ -117,8 +118,8 @@ func podsNeedRequests(b *v1alpha1.PullBudget) bool {
 
 // running returns the images of running pods, by the PullBudget that paces them. An image has a login if all pods
 // that run it have one.
-func (a *Audit) running(ctx context.Context, budgets []v1alpha1.PullBudget) (map[string][]kube.Budgeted, error) {
-	rules, _ := kube.NewRules(budgets, nil) // invalid ones pace nothing
+func (a *Audit) running(ctx context.Context, budgets []v1alpha1.PullBudget) (map[string][]ruleset.Budgeted, error) {
+	rules, _ := ruleset.NewRules(budgets, nil) // invalid ones pace nothing
 	var namespaces corev1.NamespaceList
 	if err := a.client.List(ctx, &namespaces); err != nil {
 		return nil, fmt.Errorf("listing what runs: %w", err)
@@ -127,7 +128,7 @@ func (a *Audit) running(ctx context.Context, budgets []v1alpha1.PullBudget) (map
 	for i := range namespaces.Items {
 		labels[namespaces.Items[i].Name] = namespaces.Items[i].Labels
 	}
-	running := map[kube.Budgeted]bool{}
+	running := map[ruleset.Budgeted]bool{}
 	err := packed.Each(ctx, a.client, func(p *corev1.Pod) {
 		if p.Status.Phase != corev1.PodRunning {
 			return
@@ -139,9 +140,9 @@ func (a *Audit) running(ctx context.Context, budgets []v1alpha1.PullBudget) (map
 	if err != nil {
 		return nil, fmt.Errorf("listing what runs: %w", err)
 	}
-	byBudget := map[string][]kube.Budgeted{}
-	for _, image := range slices.SortedFunc(maps.Keys(running), func(a, b kube.Budgeted) int { return cmp.Compare(a.Image, b.Image) }) {
-		if withoutLogin := (kube.Budgeted{Image: image.Image, Budget: image.Budget}); image == withoutLogin || !running[withoutLogin] {
+	byBudget := map[string][]ruleset.Budgeted{}
+	for _, image := range slices.SortedFunc(maps.Keys(running), func(a, b ruleset.Budgeted) int { return cmp.Compare(a.Image, b.Image) }) {
+		if withoutLogin := (ruleset.Budgeted{Image: image.Image, Budget: image.Budget}); image == withoutLogin || !running[withoutLogin] {
 			byBudget[image.Budget] = append(byBudget[image.Budget], image)
 		}
 	}
@@ -149,7 +150,7 @@ func (a *Audit) running(ctx context.Context, budgets []v1alpha1.PullBudget) (map
 }
 
 // ask asks for an image if it is due. If nobody can tell, what was known stays.
-func (a *Audit) ask(ctx context.Context, image kube.Budgeted, b *v1alpha1.PullBudget) {
+func (a *Audit) ask(ctx context.Context, image ruleset.Budgeted, b *v1alpha1.PullBudget) {
 	f, now := cmp.Or(a.known[image], &finding{}), a.now()
 	if now.Before(f.due()) || now.Before(a.retryAt[b.Name]) || a.pace.Wait(ctx) != nil {
 		return
@@ -197,7 +198,7 @@ func whyUnsure(err error) string {
 
 // write updates the status of a PullBudget. schema1 says that all nodes can pull images of schema 1, and schema1Next
 // that this stays so when they are upgraded.
-func (a *Audit) write(ctx context.Context, b *v1alpha1.PullBudget, running []kube.Budgeted, schema1, schema1Next bool) error {
+func (a *Audit) write(ctx context.Context, b *v1alpha1.PullBudget, running []ruleset.Budgeted, schema1, schema1Next bool) error {
 	status := &v1alpha1.ImagesStatus{Running: int32(len(running)), Lost: []v1alpha1.LostImage{}}
 	previous := map[core.Image]v1alpha1.LostImage{}
 	for _, l := range cmp.Or(b.Status.Images, &v1alpha1.ImagesStatus{}).Lost {

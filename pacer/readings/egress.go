@@ -20,10 +20,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/quota"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/probe"
 )
 
@@ -124,7 +125,7 @@ type EgressProbes struct {
 
 // Start keeps the probes running until ctx ends. It implements manager.Runnable.
 func (s *EgressProbes) Start(ctx context.Context) error {
-	return kube.Repeat(ctx, stationEvery, "probe pods not reconciled", s.look)
+	return inspect.Repeat(ctx, stationEvery, "probe pods not reconciled", s.look)
 }
 
 func (s *EgressProbes) look(ctx context.Context) error {
@@ -142,7 +143,7 @@ func (s *EgressProbes) look(ctx context.Context) error {
 			existing[o.(client.Object).GetName()] = o.(client.Object)
 		}
 	}
-	wanted := kube.Stations(budgets.Items)
+	wanted := ruleset.Stations(budgets.Items)
 	if len(wanted) > 0 {
 		var own corev1.Pod
 		if err := s.Live.Get(ctx, client.ObjectKey{Namespace: s.Namespace, Name: s.Identity}, &own); err != nil {
@@ -177,12 +178,12 @@ func (s *EgressProbes) keep(ctx context.Context, existing, wanted client.Object)
 	return s.Client.Patch(ctx, wanted, client.MergeFrom(existing), client.FieldOwner(v1alpha1.FieldManager))
 }
 
-func (s *EgressProbes) workload(station kube.Station, own *corev1.Pod) client.Object {
+func (s *EgressProbes) workload(station ruleset.Station, own *corev1.Pod) client.Object {
 	labels := map[string]string{labelApp: probeApp, v1alpha1.Group + "/station": station.Name()}
 	meta := metav1.ObjectMeta{Namespace: s.Namespace, Name: station.Name(), Labels: labels}
 	selector := &metav1.LabelSelector{MatchLabels: labels}
 	template := corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels}, Spec: s.pod(station, own)}
-	meta.Annotations = map[string]string{annotationDigest: kube.Digest(template)}
+	meta.Annotations = map[string]string{annotationDigest: inspect.Digest(template)}
 	if station.PerNode {
 		return &appsv1.DaemonSet{ObjectMeta: meta, Spec: appsv1.DaemonSetSpec{Selector: selector, Template: template}}
 	}
@@ -190,7 +191,7 @@ func (s *EgressProbes) workload(station kube.Station, own *corev1.Pod) client.Ob
 }
 
 // pod returns the pod of a probe, with as few rights and resources as it takes to ask a registry.
-func (s *EgressProbes) pod(station kube.Station, own *corev1.Pod) corev1.PodSpec {
+func (s *EgressProbes) pod(station ruleset.Station, own *corev1.Pod) corev1.PodSpec {
 	container := corev1.Container{
 		Name: "probe", Image: own.Spec.Containers[0].Image, ImagePullPolicy: own.Spec.Containers[0].ImagePullPolicy,
 		Args: []string{"probe", "--namespace", s.Namespace, "--egress", station.Egress},

@@ -6,9 +6,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/quota"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/registry"
 	"github.com/pullpace/pace/test/shop"
 )
@@ -61,7 +61,7 @@ func TestAnImageIsExemptOnlyBesideAProbeWithALimit(t *testing.T) {
 			}
 			open := func(context.Context, *v1alpha1.PullBudget) (Asker, error) { return &tc.registry, nil }
 			images := NewImages(open, shop.Cluster(budget).Build(), time.Now)
-			image := kube.Budgeted{Image: "docker.io/acme/api:2", Budget: "hub"}
+			image := ruleset.Budgeted{Image: "docker.io/acme/api:2", Budget: "hub"}
 			images.Manifests(t.Context(), image)
 			if got := images.Exempt(image); got != tc.exempt || tc.registry.probes != tc.probes {
 				t.Errorf("exempt: %t after %d probes, want %t after %d", got, tc.registry.probes, tc.exempt, tc.probes)

@@ -13,10 +13,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/pullpace/pace/internal/kube/ruleset"
+	"github.com/pullpace/pace/internal/kube/tracking"
 	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/quota"
-	"github.com/pullpace/pace/pacer/kube"
 )
 
 // freshPerSecond and freshAtOnce bound the requests that tenants can cause. One upgrade of a large chart must fit.
@@ -35,7 +36,7 @@ type FreshProbes struct {
 	pace   *rate.Limiter
 
 	mu     sync.Mutex
-	recent map[kube.Budgeted]*freshProbe
+	recent map[ruleset.Budgeted]*freshProbe
 }
 
 type freshProbe struct {
@@ -45,12 +46,12 @@ type freshProbe struct {
 
 // NewFreshProbes returns a FreshProbes that has asked nothing.
 func NewFreshProbes(open Open, reader client.Reader, now func() time.Time) *FreshProbes {
-	return &FreshProbes{open: open, reader: reader, now: now, pace: rate.NewLimiter(freshPerSecond, freshAtOnce), recent: map[kube.Budgeted]*freshProbe{}}
+	return &FreshProbes{open: open, reader: reader, now: now, pace: rate.NewLimiter(freshPerSecond, freshAtOnce), recent: map[ruleset.Budgeted]*freshProbe{}}
 }
 
 // Risk returns why a pull of an image would fail now, or nothing. download is false if the node has the image. It sends one HEAD,
 // unless the registry charges for that.
-func (f *FreshProbes) Risk(ctx context.Context, image kube.Budgeted, download bool) pullfirst.Risk {
+func (f *FreshProbes) Risk(ctx context.Context, image ruleset.Budgeted, download bool) pullfirst.Risk {
 	probe := f.probeOf(ctx, image)
 	if probe == nil {
 		return ""
@@ -60,7 +61,7 @@ func (f *FreshProbes) Risk(ctx context.Context, image kube.Budgeted, download bo
 
 // Check returns the first image of a replacement that its registry does not serve. It waits if too many probes were sent, because
 // an empty result may end a hold.
-func (f *FreshProbes) Check(ctx context.Context, request kube.ProbeRequest) (result kube.ProbeResult, err error) {
+func (f *FreshProbes) Check(ctx context.Context, request tracking.ProbeRequest) (result tracking.ProbeResult, err error) {
 	for _, probed := range request.Images {
 		if err := f.pace.Wait(ctx); err != nil {
 			return result, fmt.Errorf("waiting to probe %s: %w", probed.Image.Image, err)
@@ -73,18 +74,18 @@ func (f *FreshProbes) Check(ctx context.Context, request kube.ProbeRequest) (res
 		case risk == pullfirst.QuotaShort:
 			result.Risk = risk
 		case risk != "":
-			return kube.ProbeResult{Image: probed.Image.Image, Risk: risk}, ctx.Err()
+			return tracking.ProbeResult{Image: probed.Image.Image, Risk: risk}, ctx.Err()
 		}
 	}
 	return result, ctx.Err()
 }
 
 // probeOf returns the recent probe of an image, or begins one. It returns nil if too many were sent.
-func (f *FreshProbes) probeOf(ctx context.Context, image kube.Budgeted) *freshProbe {
+func (f *FreshProbes) probeOf(ctx context.Context, image ruleset.Budgeted) *freshProbe {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	now := f.now()
-	maps.DeleteFunc(f.recent, func(_ kube.Budgeted, p *freshProbe) bool { return now.Sub(p.sentAt) >= pullfirst.AnswerValidFor })
+	maps.DeleteFunc(f.recent, func(_ ruleset.Budgeted, p *freshProbe) bool { return now.Sub(p.sentAt) >= pullfirst.AnswerValidFor })
 	if f.recent[image] == nil && f.pace.AllowN(now, 1) {
 		shared := context.WithoutCancel(ctx) // other requests wait for the same answer
 		f.recent[image] = &freshProbe{sentAt: now, answer: sync.OnceValue(func() pullfirst.Answer { return f.ask(shared, image) })}
@@ -92,7 +93,7 @@ func (f *FreshProbes) probeOf(ctx context.Context, image kube.Budgeted) *freshPr
 	return f.recent[image]
 }
 
-func (f *FreshProbes) ask(ctx context.Context, image kube.Budgeted) pullfirst.Answer {
+func (f *FreshProbes) ask(ctx context.Context, image ruleset.Budgeted) pullfirst.Answer {
 	ctx, cancel := context.WithTimeout(ctx, pullfirst.AnswerWithin)
 	defer cancel()
 	logger := log.FromContext(ctx).V(1).WithValues("image", image.Image, "budget", image.Budget)
@@ -120,7 +121,7 @@ func (f *FreshProbes) ask(ctx context.Context, image kube.Budgeted) pullfirst.An
 }
 
 // answerOf returns what a probe shows of a kubelet's pull.
-func answerOf(seen quota.Observation, image kube.Budgeted, budget *v1alpha1.PullBudget) pullfirst.Answer {
+func answerOf(seen quota.Observation, image ruleset.Budgeted, budget *v1alpha1.PullBudget) pullfirst.Answer {
 	// If Pace has never reached the registry, only the nodes may have a route to it.
 	wasReached := slices.ContainsFunc(budget.Status.Accounts, func(a v1alpha1.AccountStatus) bool { return a.SentAt != nil })
 	sameAccount := asksAsKubelet(image, budget)

@@ -7,11 +7,12 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/pullpace/pace/internal/kube/ruleset"
+	"github.com/pullpace/pace/internal/kube/tracking"
 	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/quota"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/test/shop"
 )
 
@@ -60,7 +61,7 @@ func TestWhatAFreshProbeSaysOfAPull(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			probes := freshProbesOf(&oneAnswer{answer: c.answer}, c.account, new(shop.Start))
-			image := kube.Budgeted{Image: "docker.io/acme/web:v2", Budget: "hub", Login: c.login}
+			image := ruleset.Budgeted{Image: "docker.io/acme/web:v2", Budget: "hub", Login: c.login}
 			if head, download := probes.Risk(t.Context(), image, false), probes.Risk(t.Context(), image, true); head != c.head || download != c.download {
 				t.Errorf("risks %q with the image and %q without, want %q and %q", head, download, c.head, c.download)
 			}
@@ -72,7 +73,7 @@ func TestTheDeletionsOfOneMomentShareAProbe(t *testing.T) {
 	t.Parallel()
 	registry, now := &oneAnswer{answer: quota.Observation{Status: 200}}, shop.Start
 	probes := freshProbesOf(registry, v1alpha1.AccountStatus{}, &now)
-	image := kube.Budgeted{Image: "docker.io/acme/web:v2", Budget: "hub"}
+	image := ruleset.Budgeted{Image: "docker.io/acme/web:v2", Budget: "hub"}
 	for range 500 {
 		probes.Risk(t.Context(), image, true)
 	}
@@ -86,9 +87,9 @@ func TestTheDeletionsOfOneMomentShareAProbe(t *testing.T) {
 func TestARepositoryThatHidesItsRunningImageShowsNothingMissing(t *testing.T) {
 	t.Parallel()
 	probes := freshProbesOf(&oneAnswer{answer: quota.Observation{Status: 404}}, v1alpha1.AccountStatus{}, new(shop.Start))
-	next := kube.Budgeted{Image: "docker.io/acme/web:v2", Budget: "hub"}
+	next := ruleset.Budgeted{Image: "docker.io/acme/web:v2", Budget: "hub"}
 	for running, want := range map[core.Image]pullfirst.Risk{"": pullfirst.ImageMissing, "docker.io/acme/web:v1": ""} {
-		got, err := probes.Check(t.Context(), kube.ProbeRequest{Images: []kube.ProbedImage{{Image: next, Running: running}}})
+		got, err := probes.Check(t.Context(), tracking.ProbeRequest{Images: []tracking.ProbedImage{{Image: next, Running: running}}})
 		if err != nil || got.Risk != want {
 			t.Errorf("beside the running image %q: risk %q, want %q; error %v", running, got.Risk, want, err)
 		}

@@ -12,9 +12,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/feedback"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/registry"
 )
 
@@ -40,7 +41,7 @@ type Images struct {
 	pace   *rate.Limiter
 
 	mu    sync.Mutex
-	known map[kube.Budgeted]*shape
+	known map[ruleset.Budgeted]*shape
 }
 
 // shape is what an image is made of.
@@ -53,12 +54,12 @@ type shape struct {
 
 // NewImages returns an Images that knows none yet.
 func NewImages(open Open, reader client.Reader, now func() time.Time) *Images {
-	return &Images{open: open, reader: reader, now: now, pace: rate.NewLimiter(imagesPerSecond, imagesPerSecond), known: map[kube.Budgeted]*shape{}}
+	return &Images{open: open, reader: reader, now: now, pace: rate.NewLimiter(imagesPerSecond, imagesPerSecond), known: map[ruleset.Budgeted]*shape{}}
 }
 
 // Manifests returns how many manifests an image is made of, or v1alpha1.NoImage if there is no such image. Zero: that
 // is not known before ctx ends. A later call may know it.
-func (q *Images) Manifests(ctx context.Context, image kube.Budgeted) int {
+func (q *Images) Manifests(ctx context.Context, image ruleset.Budgeted) int {
 	q.mu.Lock()
 	s, now := q.known[image], q.now()
 	if s == nil || !now.Before(s.until) {
@@ -83,14 +84,14 @@ func (q *Images) Manifests(ctx context.Context, image kube.Budgeted) int {
 }
 
 // Exempt reports whether an image is known to be exempt from the rate limit. It asks nobody: call Manifests first.
-func (q *Images) Exempt(image kube.Budgeted) bool {
+func (q *Images) Exempt(image ruleset.Budgeted) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	s := q.known[image]
 	return s != nil && s.exempt
 }
 
-func (q *Images) look(ctx context.Context, image kube.Budgeted, s *shape) {
+func (q *Images) look(ctx context.Context, image ruleset.Budgeted, s *shape) {
 	defer close(s.looked)
 	var budget v1alpha1.PullBudget
 	if err := q.reader.Get(ctx, client.ObjectKey{Name: image.Budget}, &budget); err != nil {
@@ -117,13 +118,13 @@ func (q *Images) look(ctx context.Context, image kube.Budgeted, s *shape) {
 // believed reports whether a kubelet would also be told that there is no such image. That is so if it asks the same
 // registry, as the same identity and through no mirror: some registries hide what a client may not see. Others
 // throttle with such an answer, but then pulls fail too.
-func believed(image kube.Budgeted, b *v1alpha1.PullBudget) bool {
-	sameRegistry := len(b.Spec.Mirrors) == 0 && strings.HasPrefix(string(image.Image), kube.Host(b.Spec.Registry)+"/")
+func believed(image ruleset.Budgeted, b *v1alpha1.PullBudget) bool {
+	sameRegistry := len(b.Spec.Mirrors) == 0 && strings.HasPrefix(string(image.Image), inspect.Host(b.Spec.Registry)+"/")
 	return asksAsKubelet(image, b) && sameRegistry && !slices.ContainsFunc(b.Status.Accounts, pullsFail)
 }
 
 // asksAsKubelet reports whether a probe has the same identity as the kubelet that pulls the image.
-func asksAsKubelet(image kube.Budgeted, b *v1alpha1.PullBudget) bool {
+func asksAsKubelet(image ruleset.Budgeted, b *v1alpha1.PullBudget) bool {
 	return b.Spec.Credentials != nil || b.Spec.Identity != v1alpha1.NodeCredentials && !image.Login
 }
 

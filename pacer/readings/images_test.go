@@ -11,9 +11,9 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/quota"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/registry"
 	"github.com/pullpace/pace/test/shop"
 )
@@ -54,7 +54,7 @@ func TestImagesAreLookedAtOnce(t *testing.T) {
 			t.Helper()
 			ctx, cancel := context.WithTimeout(t.Context(), within)
 			defer cancel()
-			for i, image := range []kube.Budgeted{{Image: "docker.io/acme/api:2", Budget: "hub"}, {Image: "docker.io/acme/gone:1", Budget: "hub"}} {
+			for i, image := range []ruleset.Budgeted{{Image: "docker.io/acme/api:2", Budget: "hub"}, {Image: "docker.io/acme/gone:1", Budget: "hub"}} {
 				if got := q.Manifests(ctx, image); got != manifests[i] {
 					t.Errorf("%s: %s has %d manifests, want %d", name, image.Image, got, manifests[i])
 				}
@@ -100,7 +100,7 @@ func TestAnImageIsMissingOnlyWhereThatIsSure(t *testing.T) {
 			budget.Spec.Registry = cmp.Or(tc.spec.Registry, "docker.io")
 			now := shop.Start
 			q := NewImages(func(context.Context, *v1alpha1.PullBudget) (Asker, error) { return empty{}, nil }, shop.Cluster(budget).Build(), func() time.Time { return now })
-			asked := kube.Budgeted{Image: image, Budget: "hub", Login: tc.login}
+			asked := ruleset.Budgeted{Image: image, Budget: "hub", Login: tc.login}
 			if got := q.Manifests(t.Context(), asked); got != tc.want {
 				t.Errorf("%d manifests, want %d", got, tc.want)
 			}

@@ -18,11 +18,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/pullpace/pace/internal/kube/ruleset"
+	"github.com/pullpace/pace/internal/kube/tracking"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/quota"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/registry"
 )
 
@@ -217,7 +218,7 @@ func outcome(status int) string {
 
 // LookAt asks what each image is made of, or whether it is there at all. An image that stays unknown counts as the
 // dearer kind.
-func (p *Prober) LookAt(ctx context.Context, images []kube.PacedImage, budgetOf func(core.AccountID) *v1alpha1.PullBudget) {
+func (p *Prober) LookAt(ctx context.Context, images []tracking.PacedImage, budgetOf func(core.AccountID) *v1alpha1.PullBudget) {
 	for _, image := range images {
 		budget := budgetOf(image.Account)
 		if budget == nil {
@@ -237,7 +238,7 @@ func (p *Prober) LookAt(ctx context.Context, images []kube.PacedImage, budgetOf 
 
 // offerSample makes an image the one that probes of its account ask for, if there is none yet or replace is set. Otherwise
 // a tenant's wrong tag would cost everybody on the account their probe results.
-func (p *Prober) offerSample(image kube.PacedImage, replace bool) {
+func (p *Prober) offerSample(image tracking.PacedImage, replace bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.sample[image.Account] == "" {
@@ -248,7 +249,7 @@ func (p *Prober) offerSample(image kube.PacedImage, replace bool) {
 	p.sample[image.Account] = image.Image
 }
 
-func (p *Prober) lookAt(ctx context.Context, image kube.PacedImage, budget *v1alpha1.PullBudget) {
+func (p *Prober) lookAt(ctx context.Context, image tracking.PacedImage, budget *v1alpha1.PullBudget) {
 	if p.shapes.Wait(ctx) != nil {
 		return
 	}
@@ -260,7 +261,7 @@ func (p *Prober) lookAt(ctx context.Context, image kube.PacedImage, budget *v1al
 	}
 	shape.Missing = errors.Is(err, registry.ErrNoImage)
 	shape.Denied = errors.Is(err, registry.ErrRefused)
-	refused := (shape.Missing || shape.Denied) && believed(kube.Budgeted{Image: image.Image, Budget: budget.Name, Login: image.Login}, budget)
+	refused := (shape.Missing || shape.Denied) && believed(ruleset.Budgeted{Image: image.Image, Budget: budget.Name, Login: image.Login}, budget)
 	if err == nil || refused {
 		p.deliver(engine.Event{Shape: &shape})
 	}

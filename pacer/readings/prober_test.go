@@ -11,11 +11,11 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/pullpace/pace/internal/kube/tracking"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/quota"
-	"github.com/pullpace/pace/pacer/kube"
 )
 
 // answers are the statuses of a registry that refuses, the next one first.
@@ -82,7 +82,7 @@ func TestProbesKeepToAnImageThatExists(t *testing.T) {
 		{"hub.corp/blog:wrong", "hub.corp/shop:1"},
 		{"hub.corp/shop:2", "hub.corp/shop:2"},
 	} {
-		p.LookAt(t.Context(), []kube.PacedImage{{Image: step.named, Account: account}}, func(core.AccountID) *v1alpha1.PullBudget { return budget })
+		p.LookAt(t.Context(), []tracking.PacedImage{{Image: step.named, Account: account}}, func(core.AccountID) *v1alpha1.PullBudget { return budget })
 		p.Wait()
 		if got := p.begin(account, budget, time.Now()); got != string(step.asked) {
 			t.Errorf("after a pod named %s, probes ask for %s, want %s", step.named, got, step.asked)

@@ -10,12 +10,13 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/recorder"
 
+	"github.com/pullpace/pace/internal/kube/tracking"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/core/quota"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/metrics"
 	"github.com/pullpace/pace/pacer/wording"
 )
@@ -36,14 +37,14 @@ type Alarms struct {
 
 // culprit is a revision of a workload, or a node, whose pulls fail.
 type culprit struct {
-	kube.Owner
+	workload.Owner
 	revision string
 }
 
 // warning is about a PullBudget whose probes cost pulls, or about a workload that does not pull with the login of a
 // PullBudget.
 type warning struct {
-	kube.Owner
+	workload.Owner
 	budget string
 }
 
@@ -122,7 +123,7 @@ func (a *Alarms) tellAccount(t *Turn, id core.AccountID, before, now feedback.Vi
 	switch now.State {
 	case feedback.Paused:
 		kind, reason = corev1.EventTypeWarning, string(core.BreakerOpen)
-		note = "paused: " + PausedBy(now) + Quote(Newest(t.Tracker.FailingPulls(), func(f kube.FailingPull) bool { return f.Account == id && f.Class == now.Cause.Class }))
+		note = "paused: " + PausedBy(now) + Quote(Newest(t.Tracker.FailingPulls(), func(f tracking.FailingPull) bool { return f.Account == id && f.Class == now.Cause.Class }))
 	case feedback.Trying:
 		reason, note = "BreakerTrying", "Pace probes the registry, then releases one pod as a trial"
 	default:
@@ -137,9 +138,9 @@ func (a *Alarms) tellFailing(ctx context.Context, t *Turn) {
 	now := map[culprit]feedback.View{}
 	ourNodes := sync.OnceValue(func() map[core.NodeID]bool { return nodesFailingOptedInPods(t.Tracker) })
 	for _, f := range t.Decision.Failing {
-		owner, ok := kube.ParseOwner(f.Workload)
+		owner, ok := workload.ParseOwner(f.Workload)
 		if f.Node != "" {
-			owner = kube.Owner{Kind: "Node", Name: string(f.Node)}
+			owner = workload.Owner{Kind: "Node", Name: string(f.Node)}
 		} else if !ok || !t.Tracker.Enforced(owner) {
 			continue // none of its pods wait
 		}
@@ -163,7 +164,7 @@ func (a *Alarms) tellFailing(ctx context.Context, t *Turn) {
 }
 
 // nodesFailingOptedInPods returns the nodes on which a pull fails for a pod of an opted-in namespace. Other nodes get no Event.
-func nodesFailingOptedInPods(t *kube.Tracker) map[core.NodeID]bool {
+func nodesFailingOptedInPods(t *tracking.Tracker) map[core.NodeID]bool {
 	nodes := map[core.NodeID]bool{}
 	for _, f := range t.FailingPulls() {
 		if t.OptedIn(f.Pod.Namespace) {
@@ -176,7 +177,7 @@ func nodesFailingOptedInPods(t *kube.Tracker) map[core.NodeID]bool {
 // tellFails records that pulls of a revision or a node fail. It returns false if the object is not in the cache yet.
 func (a *Alarms) tellFails(ctx context.Context, t *Turn, key culprit, v feedback.View) bool {
 	if key.Kind == "Node" {
-		f := Newest(t.Tracker.FailingPulls(), func(f kube.FailingPull) bool { return f.Pod.Spec.NodeName == key.Name })
+		f := Newest(t.Tracker.FailingPulls(), func(f tracking.FailingPull) bool { return f.Pod.Spec.NodeName == key.Name })
 		return a.record(ctx, t, key.Owner, corev1.EventTypeWarning, "PullsFailing", "pulls fail on this node: "+v.Cause.Sentence()+Quote(f))
 	}
 	return a.record(ctx, t, key.Owner, corev1.EventTypeWarning, string(core.ImageFailing), "no more pods of revision "+cmp.Or(key.revision, "-")+" start: "+FailingImage(t.Tracker, key.Owner, key.revision, v))
@@ -199,7 +200,7 @@ func (a *Alarms) tellWarnings(ctx context.Context, t *Turn) {
 	now := map[warning]string{}
 	for name, budget := range t.Budgets {
 		for _, o := range t.Tracker.Anonymous(name) {
-			now[warning{o, name}] = anonymously + noSecret(budget, []kube.Owner{o}) + fmt.Sprintf("; PullBudget %q is for authenticated pulls", name)
+			now[warning{o, name}] = anonymously + noSecret(budget, []workload.Owner{o}) + fmt.Sprintf("; PullBudget %q is for authenticated pulls", name)
 		}
 	}
 	for _, v := range t.Decision.Accounts {
@@ -208,7 +209,7 @@ func (a *Alarms) tellWarnings(ctx context.Context, t *Turn) {
 			continue
 		}
 		if !v.HeadsCharged.IsZero() && v.Grade != quota.GradeOK {
-			now[warning{kube.Owner{Kind: "PullBudget", Name: budget.Name}, budget.Name}] = string(v.Account) + ": " + explainCharged(v1alpha1.AccountStatusOf(v, engine.AccountState{}), budget)
+			now[warning{workload.Owner{Kind: "PullBudget", Name: budget.Name}, budget.Name}] = string(v.Account) + ": " + explainCharged(v1alpha1.AccountStatusOf(v, engine.AccountState{}), budget)
 		}
 		if v.Doubt != quota.DoubtUnseen || budget.Spec.Identity != v1alpha1.Credentials {
 			continue
@@ -232,7 +233,7 @@ func (a *Alarms) tellWarnings(ctx context.Context, t *Turn) {
 
 // record records an Event. It returns false if the object is not in the cache yet, so that the caller tries again.
 // For kinds that Pace does not watch there are only metrics.
-func (a *Alarms) record(ctx context.Context, t *Turn, owner kube.Owner, kind, reason, note string) bool {
+func (a *Alarms) record(ctx context.Context, t *Turn, owner workload.Owner, kind, reason, note string) bool {
 	object, watched := Find(ctx, a.reader, t.Tracker, owner)
 	if object != nil {
 		a.events.Eventf(object, nil, kind, reason, "Pull", "%s", wording.Event(note))

@@ -19,10 +19,10 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
-	"github.com/pullpace/pace/pacer/kube"
 )
 
 // bookEvery is the least time between two writes of a status, unless releases wait for it or a scale-up changes its state.
@@ -125,7 +125,7 @@ func (b *Books) Write(ctx context.Context, now time.Time, t *Turn, booked bool) 
 			flowingCondition(next.Accounts), sufficientCondition(next.Accounts), ownImageCondition(ownImages[name]))
 		setPullSecrets(&next, last.status.AnonymousPullSecrets, budget, now, t)
 		setNodeRequests(&next, now, scaleUps[name])
-		setUnused(&next, budget, now, kube.MayExpire(budget) && !foundInUse().Has(name))
+		setUnused(&next, budget, now, ruleset.MayExpire(budget) && !foundInUse().Has(name))
 		group.Go(func() error {
 			errs <- b.writeBudget(ctx, now, name, last, next)
 			return nil
@@ -180,7 +180,7 @@ func setUnused(next *v1alpha1.PullBudgetStatus, budget *v1alpha1.PullBudget, now
 		meta.RemoveStatusCondition(&next.Conditions, v1alpha1.ConditionUnused)
 		return
 	}
-	message := fmt.Sprintf("No pod uses this PullBudget. Pace created it, and deletes it after %d days without a pod", kube.UnusedFor/(24*time.Hour))
+	message := fmt.Sprintf("No pod uses this PullBudget. Pace created it, and deletes it after %d days without a pod", ruleset.UnusedFor/(24*time.Hour))
 	setConditions(&next.Conditions, budget.Generation, now, newCondition(v1alpha1.ConditionUnused, "True", "NoPods", message))
 }
 

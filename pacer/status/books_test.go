@@ -6,8 +6,8 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/tracking"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/test/shop"
 )
 
@@ -16,7 +16,7 @@ func TestABudgetShowsNoAccountThatIsGone(t *testing.T) {
 	budget := shop.Budget(100)
 	budget.Status.Accounts = []v1alpha1.AccountStatus{{Account: "docker.io/anonymous"}}
 	c := shop.Cluster(budget).WithStatusSubresource(budget).Build()
-	known := &Turn{Tracker: kube.NewTracker(), Budgets: map[string]*v1alpha1.PullBudget{budget.Name: budget}}
+	known := &Turn{Tracker: tracking.NewTracker(), Budgets: map[string]*v1alpha1.PullBudget{budget.Name: budget}}
 	if err := NewBooks(c, NewOrders(nil, nil), nil).Write(t.Context(), shop.Start, known, true); err != nil {
 		t.Fatal(err)
 	}

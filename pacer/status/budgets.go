@@ -10,11 +10,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/pullpace/pace/internal/kube/tracking"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/internal/access"
-	"github.com/pullpace/pace/pacer/kube"
 )
 
 // BudgetsPath is the path that [Budgets] serves.
@@ -47,7 +47,7 @@ type Budgets struct {
 }
 
 // Set replaces the decision that is served.
-func (b *Budgets) Set(d engine.Decision, t *kube.Tracker) {
+func (b *Budgets) Set(d engine.Decision, t *tracking.Tracker) {
 	next := &Answer{Decision: d.ID, At: d.At, Accounts: d.Accounts, Holds: make([]HoldAnswer, 0, len(d.Holds))}
 	for _, h := range d.Holds {
 		g, _ := t.Group(h.Group)

@@ -10,8 +10,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/pullpace/pace/internal/kube/tracking"
 	"github.com/pullpace/pace/pacer/core/engine"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/test/shop"
 )
 
@@ -24,7 +24,7 @@ func TestTheBooksAreForCallersOfTheCluster(t *testing.T) {
 			return nil
 		}}).Build()
 	leader, follower := &Budgets{Client: c}, &Budgets{Client: c}
-	leader.Set(engine.Decision{ID: "d1"}, kube.NewTracker())
+	leader.Set(engine.Decision{ID: "d1"}, tracking.NewTracker())
 	cases := map[string]struct {
 		to     *Budgets
 		method string

@@ -10,11 +10,12 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/pullpace/pace/internal/kube/ruleset"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/core/quota"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/wording"
 )
 
@@ -55,7 +56,7 @@ func unknownRegistryCondition(pods map[string]int) metav1.Condition {
 	host := withMostPods(pods)
 	return newCondition(v1alpha1.ConditionUnknownRegistry, "True", core.NoBudget,
 		fmt.Sprintf("%s without a node passed unpaced, because %s has no PullBudget. Pace contacts a private registry only after a node has pulled from it. "+
-			"If you trust this registry, declare it. Run: %s", wording.Plural(pods[host], "pod"), host, kube.PaceIt(host)))
+			"If you trust this registry, declare it. Run: %s", wording.Plural(pods[host], "pod"), host, ruleset.PaceIt(host)))
 }
 
 // withMostPods returns the registry that has the most pods, or nothing if there is none.
@@ -95,7 +96,7 @@ func ownImageCondition(paced core.Image) metav1.Condition {
 
 // readingCondition says whether pods pull with the login, and whether readings are reliable. It describes the worst
 // account.
-func readingCondition(accounts []v1alpha1.AccountStatus, budget *v1alpha1.PullBudget, anonymous []kube.Owner) metav1.Condition {
+func readingCondition(accounts []v1alpha1.AccountStatus, budget *v1alpha1.PullBudget, anonymous []workload.Owner) metav1.Condition {
 	if len(anonymous) > 0 {
 		return newCondition("Reading", "False", core.IdentityMismatch, anonymously+noSecret(budget, anonymous))
 	}
@@ -136,7 +137,7 @@ const maxNamed = 5
 // anonymously begins all messages about pulls without their login.
 const anonymously = "pulls are anonymous: "
 
-func noSecret(budget *v1alpha1.PullBudget, owners []kube.Owner) string {
+func noSecret(budget *v1alpha1.PullBudget, owners []workload.Owner) string {
 	var names []string
 	for _, o := range owners {
 		names = append(names, o.String())

@@ -19,13 +19,15 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/recorder"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/tracking"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/wording"
 )
 
@@ -41,11 +43,11 @@ type Explainer struct {
 	clock  clock.PassiveClock
 
 	// Only the controller's turns use these.
-	refusals    map[core.GroupID]string    // why the API server refused the last release of a group
-	workloads   map[kube.Owner]core.Reason // the Reason in the last Event on a workload
-	explainedAt time.Time                  // when Explain last looked at all held pods
-	explained   []explainedHold            // the holds that Explain saw last, in their order
-	eventsOwed  bool                       // a workload was not in the cache, so it still lacks its Event
+	refusals    map[core.GroupID]string        // why the API server refused the last release of a group
+	workloads   map[workload.Owner]core.Reason // the Reason in the last Event on a workload
+	explainedAt time.Time                      // when Explain last looked at all held pods
+	explained   []explainedHold                // the holds that Explain saw last, in their order
+	eventsOwed  bool                           // a workload was not in the cache, so it still lacks its Event
 
 	mu               sync.Mutex // guards the maps below
 	pending, written map[core.PodID]explanation
@@ -83,7 +85,7 @@ func essenceOf(h engine.Hold, failures string) essence {
 // NewExplainer returns an explainer that has written nothing.
 func NewExplainer(c client.Client, events recorder.EventRecorder, clk clock.PassiveClock) *Explainer {
 	return &Explainer{client: c, events: events, clock: clk, pending: map[core.PodID]explanation{}, written: map[core.PodID]explanation{},
-		oldest: map[core.PodID]bool{}, refusals: map[core.GroupID]string{}, workloads: map[kube.Owner]core.Reason{}}
+		oldest: map[core.PodID]bool{}, refusals: map[core.GroupID]string{}, workloads: map[workload.Owner]core.Reason{}}
 }
 
 // explainedHold has the parts of a hold that decide which pods get which explanation.
@@ -93,14 +95,14 @@ type explainedHold struct {
 	essence essence
 }
 
-func explainedHoldOf(t *kube.Tracker, d engine.Decision, h engine.Hold) explainedHold {
+func explainedHoldOf(t *tracking.Tracker, d engine.Decision, h engine.Hold) explainedHold {
 	breaker, _ := breakerOf(t, d, h)
 	return explainedHold{group: h.Group, count: h.Count, essence: essenceOf(h, string(breaker.Cause.Class)+string(strainOf(d, h)))}
 }
 
 // isCurrent reports whether the same holds were explained less than engine.TurnIdle ago. In a large cluster most turns
 // follow changes that concern no hold. A pod that replaces a held one, or whose write failed, waits for the next full pass.
-func (e *Explainer) isCurrent(t *kube.Tracker, d engine.Decision) bool {
+func (e *Explainer) isCurrent(t *tracking.Tracker, d engine.Decision) bool {
 	if e.eventsOwed || e.clock.Since(e.explainedAt) >= engine.TurnIdle {
 		return false
 	}
@@ -111,7 +113,7 @@ func (e *Explainer) isCurrent(t *kube.Tracker, d engine.Decision) bool {
 }
 
 // Explain takes in the holds of a decision.
-func (e *Explainer) Explain(ctx context.Context, t *kube.Tracker, d engine.Decision) {
+func (e *Explainer) Explain(ctx context.Context, t *tracking.Tracker, d engine.Decision) {
 	if e.isCurrent(t, d) {
 		return
 	}
@@ -123,7 +125,7 @@ func (e *Explainer) Explain(ctx context.Context, t *kube.Tracker, d engine.Decis
 		}
 		groups[h.Group] = append(groups[h.Group], h)
 	}
-	holding := make(map[kube.Owner]bool, len(order))
+	holding := make(map[workload.Owner]bool, len(order))
 	busy := e.isBusy()
 	e.eventsOwed = false
 	e.explained = e.explained[:0]
@@ -133,7 +135,7 @@ func (e *Explainer) Explain(ctx context.Context, t *kube.Tracker, d engine.Decis
 	for _, id := range order {
 		causes, kinds := e.Causes(t, d, groups[id])
 		g, _ := t.Group(id)
-		if owner, ok := kube.ParseOwner(g.Workload); ok {
+		if owner, ok := workload.ParseOwner(g.Workload); ok {
 			holding[owner] = true
 			e.sayOnWorkload(ctx, t, owner, groups[id][0], causes[0])
 		}
@@ -141,7 +143,7 @@ func (e *Explainer) Explain(ctx context.Context, t *kube.Tracker, d engine.Decis
 			e.explainGroup(t, groups[id], causes, kinds, g.More)
 		}
 	}
-	maps.DeleteFunc(e.workloads, func(owner kube.Owner, _ core.Reason) bool { return !holding[owner] })
+	maps.DeleteFunc(e.workloads, func(owner workload.Owner, _ core.Reason) bool { return !holding[owner] })
 	maps.DeleteFunc(e.refusals, func(id core.GroupID, _ string) bool {
 		_, known := t.Group(id)
 		return !known
@@ -165,7 +167,7 @@ func (e *Explainer) isBusy() bool {
 }
 
 // explainGroup explains the holds of one group on its pods or nodes. more is how many pods the group will still get.
-func (e *Explainer) explainGroup(t *kube.Tracker, holds []engine.Hold, causes []string, kinds string, more int) {
+func (e *Explainer) explainGroup(t *tracking.Tracker, holds []engine.Hold, causes []string, kinds string, more int) {
 	id := holds[0].Group
 	thing := "pod"
 	if t.IsNodeGroup(id) {
@@ -189,26 +191,26 @@ func (e *Explainer) explainGroup(t *kube.Tracker, holds []engine.Hold, causes []
 	}
 	if t.IsNodeGroup(id) {
 		for _, n := range t.HeldNodes(id) {
-			explain(kube.NodePodID(n), n, 0, false)
+			explain(inspect.NodePodID(n), n, 0, false)
 		}
 	}
 	pods := slices.DeleteFunc(t.HeldPods(id), t.AwaitsPredecessor)
-	if len(pods) == 0 || kube.IsStandIn(pods[0]) { // a held deletion is explained on the pod that is kept
+	if len(pods) == 0 || inspect.IsStandIn(pods[0]) { // a held deletion is explained on the pod that is kept
 		return
 	}
-	if _, _, step := t.StepOf(kube.PodID(pods[0])); step {
+	if _, _, step := t.StepOf(inspect.PodID(pods[0])); step {
 		return // the pods stand for a step of a Rollout, and its analysis gets the answer
 	}
-	quiet := len(pods)+more > EachAtOnce && ToldOn(kube.OwnerOf(pods[0]))
+	quiet := len(pods)+more > EachAtOnce && ToldOn(workload.OwnerOf(pods[0]))
 	// The oldest pods get the first holds. Only a pod with somebody else's gate gets the Reason ForeignGate.
 	given := make([]int, len(holds))
 	for _, pod := range pods {
 		for i, h := range holds {
 			if given[i] < h.Count && (h.Reason == core.ForeignGate) == gate.ForeignGate(pod) {
 				given[i]++
-				explain(kube.PodID(pod), pod, i, quiet)
+				explain(inspect.PodID(pod), pod, i, quiet)
 				if given[i] == 1 {
-					e.putFirst(kube.PodID(pod))
+					e.putFirst(inspect.PodID(pod))
 				}
 				break
 			}
@@ -237,12 +239,12 @@ func (e *Explainer) isExplained(id core.PodID, essence essence) bool {
 }
 
 // holdText says why pods or nodes wait, and why they need a pull each if Pace cannot choose their nodes.
-func holdText(t *kube.Tracker, thing string, h engine.Hold, cause string) string {
+func holdText(t *tracking.Tracker, thing string, h engine.Hold, cause string) string {
 	return wording.Hold(thing, h, cause) + whyNotPlaced(t, h)
 }
 
 // whyNotPlaced returns a clause to add to the text of a hold, or nothing.
-func whyNotPlaced(t *kube.Tracker, h engine.Hold) string {
+func whyNotPlaced(t *tracking.Tracker, h engine.Hold) string {
 	if why := t.WhyNotPlaced(h); why != "" && h.Account != "" {
 		return "; each pod counts as a pull, because " + why
 	}
@@ -254,24 +256,24 @@ func (e *Explainer) Refused(id core.GroupID, why string) { e.refusals[id] = why 
 
 // Released updates the condition of a pod that was released, if it has one.
 func (e *Explainer) Released(pod *corev1.Pod, reason core.Reason) {
-	e.tell(kube.PodID(pod), pod, explanation{reason: reason, message: "starts: " + wording.Reason(reason)})
+	e.tell(inspect.PodID(pod), pod, explanation{reason: reason, message: "starts: " + wording.Reason(reason)})
 }
 
 // GrantNodes writes on nodes that they were released, or were never held. Some tools wait for this condition, so nodes
 // that Pace does not hold need it too. It takes as many as are written until the next turn.
-func (e *Explainer) GrantNodes(t *kube.Tracker) {
+func (e *Explainer) GrantNodes(t *tracking.Tracker) {
 	for _, n := range t.Untold(untilNextTurn) {
 		reason, _ := t.Granted(n.Name)
 		message := "takes pods: " + wording.NodeReason(reason)
 		if why := t.WhyNotHeld(n.Name); why != "" {
 			message = "not held: " + why
 		}
-		e.tell(kube.NodePodID(n), n, explanation{reason: reason, message: message})
+		e.tell(inspect.NodePodID(n), n, explanation{reason: reason, message: message})
 	}
 }
 
 // sayOnWorkload records an Event on a workload when the Reason of its hold changes.
-func (e *Explainer) sayOnWorkload(ctx context.Context, t *kube.Tracker, owner kube.Owner, h engine.Hold, cause string) {
+func (e *Explainer) sayOnWorkload(ctx context.Context, t *tracking.Tracker, owner workload.Owner, h engine.Hold, cause string) {
 	if e.workloads[owner] == h.Reason || !ToldOn(owner) {
 		return
 	}
@@ -409,7 +411,7 @@ func (e *Explainer) write(ctx context.Context, x explanation) error {
 
 // Causes returns the cause of each hold of a group: the pulls that fail, the strain on a registry, or why the API server
 // refused a release. Empty: none of these is the cause. kinds has the kinds of failure; a change of them is worth a new explanation.
-func (e *Explainer) Causes(t *kube.Tracker, d engine.Decision, holds []engine.Hold) (causes []string, kinds string) {
+func (e *Explainer) Causes(t *tracking.Tracker, d engine.Decision, holds []engine.Hold) (causes []string, kinds string) {
 	causes = make([]string, len(holds))
 	for i, h := range holds {
 		breaker, found := breakerOf(t, d, h)
@@ -425,7 +427,7 @@ func (e *Explainer) Causes(t *kube.Tracker, d engine.Decision, holds []engine.Ho
 				h.Account, cmp.Or(breaker.Cause.Sentence(), "pulls fail"))
 		case h.Reason == core.ImageFailing && found:
 			g, _ := t.Group(h.Group)
-			if owner, ok := kube.ParseOwner(g.Workload); ok {
+			if owner, ok := workload.ParseOwner(g.Workload); ok {
 				causes[i] = FailingImage(t, owner, g.Revision, breaker) + "; the rollout resumes automatically when a pull of this image succeeds"
 			}
 		}
@@ -456,7 +458,7 @@ func strainOf(d engine.Decision, h engine.Hold) feedback.Strain {
 }
 
 // breakerOf returns the circuit breaker that causes a hold, if there is one.
-func breakerOf(t *kube.Tracker, d engine.Decision, h engine.Hold) (feedback.View, bool) {
+func breakerOf(t *tracking.Tracker, d engine.Decision, h engine.Hold) (feedback.View, bool) {
 	switch h.Reason {
 	case core.BreakerOpen:
 		if i := slices.IndexFunc(d.Accounts, func(v engine.View) bool { return v.Account == h.Account }); i >= 0 {
@@ -481,8 +483,8 @@ func PausedBy(v feedback.View) string {
 }
 
 // Newest returns the matching pull that failed last, or nil.
-func Newest(pulls []kube.FailingPull, match func(kube.FailingPull) bool) *kube.FailingPull {
-	var found *kube.FailingPull
+func Newest(pulls []tracking.FailingPull, match func(tracking.FailingPull) bool) *tracking.FailingPull {
+	var found *tracking.FailingPull
 	for i := range pulls {
 		if p := &pulls[i]; match(*p) && (found == nil || p.Last.After(found.Last)) {
 			found = p
@@ -495,7 +497,7 @@ func Newest(pulls []kube.FailingPull, match func(kube.FailingPull) bool) *kube.F
 const MaxQuote = 400
 
 // Quote returns the kubelet's message about a failing pull, and the pod that it is about.
-func Quote(f *kube.FailingPull) string {
+func Quote(f *tracking.FailingPull) string {
 	if f == nil || f.Message == "" {
 		return ""
 	}
@@ -503,9 +505,9 @@ func Quote(f *kube.FailingPull) string {
 }
 
 // FailingImage says which image of a revision cannot be pulled, why, and what to do.
-func FailingImage(t *kube.Tracker, owner kube.Owner, revision string, v feedback.View) string {
+func FailingImage(t *tracking.Tracker, owner workload.Owner, revision string, v feedback.View) string {
 	class := v.Cause.Class
-	f := Newest(t.FailuresOf(owner, revision), func(f kube.FailingPull) bool { return f.Class == class })
+	f := Newest(t.FailuresOf(owner, revision), func(f tracking.FailingPull) bool { return f.Class == class })
 	text := cmp.Or(v.Cause.String(), string(class))
 	if f != nil {
 		text = fmt.Sprintf("%s: %s", f.Image, text)

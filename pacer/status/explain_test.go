@@ -11,8 +11,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/core"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/test/shop"
 )
 
@@ -22,9 +22,9 @@ func TestTheOldestPodOfAHoldIsToldFirst(t *testing.T) {
 	e := NewExplainer(nil, nil, clocktesting.NewFakePassiveClock(shop.Start))
 	for i := range 500 {
 		pod := shop.Pod(i)
-		e.tell(kube.PodID(pod), pod, explanation{reason: core.WaitingForBudget, held: true})
+		e.tell(inspect.PodID(pod), pod, explanation{reason: core.WaitingForBudget, held: true})
 	}
-	oldest := kube.PodID(shop.Pod(7))
+	oldest := inspect.PodID(shop.Pod(7))
 	e.putFirst(oldest)
 	if id, _ := e.take(false); id != oldest {
 		t.Errorf("told first is %s, want %s", id, oldest)
@@ -47,10 +47,10 @@ func TestAReleasedNodeIsToldBeforeHeldPods(t *testing.T) {
 	e := NewExplainer(c, events.NewFakeRecorder(1000), clocktesting.NewFakePassiveClock(shop.Start))
 	for i := range 500 {
 		pod := shop.Pod(i)
-		e.tell(kube.PodID(pod), pod, explanation{reason: core.WaitingForBudget, held: true})
+		e.tell(inspect.PodID(pod), pod, explanation{reason: core.WaitingForBudget, held: true})
 	}
 	node := shop.Node("new")
-	e.tell(kube.NodePodID(node), node, explanation{reason: core.Budget})
+	e.tell(inspect.NodePodID(node), node, explanation{reason: core.Budget})
 	e.next(t.Context(), false)
 	if told, isNode := first.(*corev1.Node); !isNode || told.Name != "new" {
 		t.Errorf("told first is %T, want the node that was released", first)

@@ -14,9 +14,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/recorder"
 
+	"github.com/pullpace/pace/internal/kube/tracking"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/wording"
 )
 
@@ -58,7 +59,7 @@ func normalized(r v1alpha1.OverrideRecord) v1alpha1.OverrideRecord {
 // Ordered reports whether an object has an order on it.
 func Ordered(object client.Object) bool {
 	marks := object.GetAnnotations()
-	return shortKinds[kube.KindName(object)] != "" && marks[v1alpha1.AnnotationOverride]+marks[v1alpha1.AnnotationPaused]+marks[v1alpha1.AnnotationResumed] != ""
+	return shortKinds[workload.KindName(object)] != "" && marks[v1alpha1.AnnotationOverride]+marks[v1alpha1.AnnotationPaused]+marks[v1alpha1.AnnotationResumed] != ""
 }
 
 // Observe records the orders on an object, each of them once.
@@ -74,23 +75,23 @@ func (o *Orders) Observe(now time.Time, object client.Object) {
 
 // shortKinds has the kinds that take orders, with their names in a record.
 var shortKinds = map[string]string{
-	"Deployment": "deploy", "StatefulSet": "sts", "DaemonSet": "ds", "Job": "job", kube.RolloutKind: "rollout",
+	"Deployment": "deploy", "StatefulSet": "sts", "DaemonSet": "ds", "Job": "job", workload.RolloutKind: "rollout",
 	"Pod": "pod", "Node": "node", "PullBudget": "budget",
 }
 
 // budgetsOf returns the PullBudgets that an order on this object affects: those for the images of its pods.
 func (o *Orders) budgetsOf(object client.Object) []string {
-	if kube.KindName(object) == "PullBudget" {
+	if workload.KindName(object) == "PullBudget" {
 		return []string{object.GetName()}
 	}
-	if pods := kube.PodsIn(object); pods != nil {
+	if pods := workload.PodsIn(object); pods != nil {
 		return o.budgets(object.GetNamespace(), pods)
 	}
 	return nil
 }
 
 func (o *Orders) record(now time.Time, object client.Object, order v1alpha1.Order, action, event string) {
-	record := v1alpha1.OverrideRecord{At: metav1.NewTime(order.At), By: order.By, Action: action, Object: shortKinds[kube.KindName(object)] + "/" + object.GetName(), Reason: order.Reason}
+	record := v1alpha1.OverrideRecord{At: metav1.NewTime(order.At), By: order.By, Action: action, Object: shortKinds[workload.KindName(object)] + "/" + object.GetName(), Reason: order.Reason}
 	if object.GetNamespace() != "" {
 		record.Object += " -n " + object.GetNamespace()
 	}
@@ -114,13 +115,13 @@ func OrderOf(text string) v1alpha1.Order {
 }
 
 // Who says who ordered a pod or a Job to start, and why. The order may be on its workload. Empty: nobody did.
-func Who(ctx context.Context, reader client.Reader, t *kube.Tracker, object client.Object, reason core.Reason) string {
+func Who(ctx context.Context, reader client.Reader, t *tracking.Tracker, object client.Object, reason core.Reason) string {
 	if reason != core.Override {
 		return ""
 	}
 	text := object.GetAnnotations()[v1alpha1.AnnotationOverride]
 	if pod, ok := object.(*corev1.Pod); ok && text == "" {
-		if workload, _ := Find(ctx, reader, t, kube.OwnerOf(pod)); workload != nil {
+		if workload, _ := Find(ctx, reader, t, workload.OwnerOf(pod)); workload != nil {
 			text = workload.GetAnnotations()[v1alpha1.AnnotationOverride]
 		}
 	}

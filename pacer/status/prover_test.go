@@ -17,9 +17,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/pullpace/pace/internal/kube/tracking"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/metrics"
 	"github.com/pullpace/pace/pacer/proof"
 	"github.com/pullpace/pace/test/shop"
@@ -55,7 +55,7 @@ func write(t *testing.T, p *Prover, c client.Client) {
 	if err := c.List(t.Context(), &policies); err != nil {
 		t.Fatal(err)
 	}
-	known := &Turn{Tracker: kube.NewTracker(), Policies: map[string]*v1alpha1.PacePolicy{}}
+	known := &Turn{Tracker: tracking.NewTracker(), Policies: map[string]*v1alpha1.PacePolicy{}}
 	for i := range policies.Items {
 		known.Policies[policies.Items[i].Name] = &policies.Items[i]
 	}

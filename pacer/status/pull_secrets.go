@@ -9,9 +9,9 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/wording"
 )
 
@@ -33,15 +33,15 @@ func pullSecretsCondition(budget string, unpaced []string) metav1.Condition {
 	names := wording.Cut(wording.Few(unpaced, maxNamed), maxMessage/3) // the advice must fit too
 	return newCondition(v1alpha1.ConditionPullSecretsPaced, "False", "CredentialsUnknown",
 		fmt.Sprintf("Pulls from Docker Hub with the pull %s %s are not paced, because credentials have their own rate limit and Pace cannot read it. %s",
-			wording.ByCount(len(unpaced), "secret", "secrets"), names, kube.HowToPacePullSecrets(budget)))
+			wording.ByCount(len(unpaced), "secret", "secrets"), names, ruleset.HowToPacePullSecrets(budget)))
 }
 
 // unpacedAdvice returns how to have Pace pace the pulls from a registry that no PullBudget covers.
 func unpacedAdvice(host string, budgets map[string]*v1alpha1.PullBudget) string {
 	for _, name := range slices.Sorted(maps.Keys(budgets)) {
 		if host == core.DockerHub && budgets[name].AnonymousOnly() {
-			return "These pods have a pull secret. " + kube.HowToPacePullSecrets(name)
+			return "These pods have a pull secret. " + ruleset.HowToPacePullSecrets(name)
 		}
 	}
-	return "Run: " + kube.PaceIt(host)
+	return "Run: " + ruleset.PaceIt(host)
 }

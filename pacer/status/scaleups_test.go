@@ -11,9 +11,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/pullpace/pace/internal/kube/ruleset"
+	"github.com/pullpace/pace/internal/kube/tracking"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/engine"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/test/shop"
 )
 
@@ -49,11 +50,11 @@ type scaleUpBooks struct {
 func newScaleUpBooks(t *testing.T) *scaleUpBooks {
 	t.Helper()
 	budget := shop.Budget(100)
-	rules, err := kube.NewRules([]v1alpha1.PullBudget{*budget}, nil)
+	rules, err := ruleset.NewRules([]v1alpha1.PullBudget{*budget}, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	b := &scaleUpBooks{t: t, turn: &Turn{Tracker: kube.NewTracker(), Budgets: map[string]*v1alpha1.PullBudget{budget.Name: budget}}}
+	b := &scaleUpBooks{t: t, turn: &Turn{Tracker: tracking.NewTracker(), Budgets: map[string]*v1alpha1.PullBudget{budget.Name: budget}}}
 	b.turn.Tracker.Rules(rules)
 	b.client = shop.Cluster(budget).WithStatusSubresource(budget).WithInterceptorFuncs(interceptor.Funcs{SubResourcePatch: b.patch}).Build()
 	b.books = NewBooks(b.client, NewOrders(nil, nil), nil)

@@ -14,22 +14,24 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/pullpace/pace/internal/kube/ruleset"
+	"github.com/pullpace/pace/internal/kube/tracking"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
-	"github.com/pullpace/pace/pacer/kube"
 )
 
 // Turn is what a turn knew and decided.
 type Turn struct {
 	Decision engine.Decision
 	State    engine.State // what must survive a restart
-	Tracker  *kube.Tracker
+	Tracker  *tracking.Tracker
 	Budgets  map[string]*v1alpha1.PullBudget
 	Policies map[string]*v1alpha1.PacePolicy
 	// Invalid are the PullBudgets and PacePolicies that cannot be used. Rules has the others.
-	Invalid []*kube.InvalidError
-	Rules   *kube.Rules
+	Invalid []*ruleset.InvalidError
+	Rules   *ruleset.Rules
 	Self    client.ObjectKey // the pod that this program runs in
 	// NodesBarred says why no node can be held. Empty: nodes can be held.
 	NodesBarred string
@@ -57,20 +59,20 @@ func (t *Turn) firstBudget() string {
 }
 
 // ToldOn reports whether Events about pods of a workload are recorded on the workload.
-func ToldOn(owner kube.Owner) bool {
-	return kube.KindOf(owner.Kind).Eventful
+func ToldOn(owner workload.Owner) bool {
+	return workload.KindOf(owner.Kind).Eventful
 }
 
 // Find returns the object for an Event, or nil if the cache does not have it. watched is false for kinds that Pace
 // does not watch, so that a later call would not find it either.
-func Find(ctx context.Context, reader client.Reader, t *kube.Tracker, owner kube.Owner) (object client.Object, watched bool) {
-	if owner.Kind == kube.RolloutKind {
+func Find(ctx context.Context, reader client.Reader, t *tracking.Tracker, owner workload.Owner) (object client.Object, watched bool) {
+	if owner.Kind == workload.RolloutKind {
 		if rollout := t.RolloutOf(owner); rollout != nil {
 			return rollout, true
 		}
 		return nil, true
 	}
-	switch kind := kube.KindOf(owner.Kind); {
+	switch kind := workload.KindOf(owner.Kind); {
 	case owner.Kind == "Pod", kind.Watched:
 		object = kind.Object.DeepCopyObject().(client.Object)
 	case owner.Kind == "Node":

@@ -22,8 +22,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/kube"
 )
 
 const (
@@ -66,7 +66,7 @@ func (k *Certificate) NeedLeaderElection() bool { return false }
 
 // Start keeps the certificate valid until ctx ends.
 func (k *Certificate) Start(ctx context.Context) error {
-	return kube.Repeat(ctx, 10*time.Second, "webhook certificate not in place; pods are not held meanwhile", k.keep)
+	return inspect.Repeat(ctx, 10*time.Second, "webhook certificate not in place; pods are not held meanwhile", k.keep)
 }
 
 // Get returns the certificate for a TLS server.

@@ -12,12 +12,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/ruleset"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/packed"
 	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/intake"
 	"github.com/pullpace/pace/pacer/internal/dryrun"
-	"github.com/pullpace/pace/pacer/kube"
 )
 
 // admittedSpec is what a dry run shows of a replacement.
@@ -29,13 +31,13 @@ type admittedSpec struct {
 }
 
 // admitted creates the replacement of a pod as a dry run. The pod must not come from a cache.
-func (w *Webhook) admitted(ctx context.Context, workload client.Object, pod *corev1.Pod) admittedSpec {
-	template, _ := kube.TemplateOf(workload)
-	key := rollout{owner: kube.OwnerOf(pod), revision: kube.Digest(template)}
+func (w *Webhook) admitted(ctx context.Context, object client.Object, pod *corev1.Pod) admittedSpec {
+	template, _ := workload.TemplateOf(object)
+	key := rollout{owner: workload.OwnerOf(pod), revision: inspect.Digest(template)}
 	return w.admittedSpecs.get(w.Clock.Now(), key, func() (result admittedSpec) {
 		ctx, cancel := context.WithTimeout(ctx, time.Second)
 		defer cancel()
-		written := kube.DryRunPod(workload, pod)
+		written := ruleset.DryRunPod(object, pod)
 		admission, err := dryrun.Admit(ctx, w.Writer, written)
 		if err == nil {
 			result.rejected, err = admission.IsCausedByRelease(ctx, w.Writer, written, func() (*corev1.Pod, error) { return pod, nil })
@@ -50,7 +52,7 @@ func (w *Webhook) admitted(ctx context.Context, workload client.Object, pod *cor
 }
 
 // riskOfDeletion returns why a deletion is held, or nothing.
-func (w *Webhook) riskOfDeletion(ctx context.Context, rules *kube.Rules, d kube.Deletion, next kube.Replacement) pullfirst.Risk {
+func (w *Webhook) riskOfDeletion(ctx context.Context, rules *ruleset.Rules, d ruleset.Deletion, next ruleset.Replacement) pullfirst.Risk {
 	always := next.When == v1alpha1.PullFirstAlways
 	lacking := w.lacking(ctx, d, next)
 	if always && len(lacking) > 0 { // it is held anyway, and the controller has more time for the dry run
@@ -59,7 +61,7 @@ func (w *Webhook) riskOfDeletion(ctx context.Context, rules *kube.Rules, d kube.
 	admitted := w.admitted(ctx, d.Workload, d.Pod)
 	next.Spec = cmp.Or(admitted.spec, next.Spec)
 	return w.riskOf(ctx, rules, d.Namespace, d.Pod, next, w.lacking(ctx, d, next), pullfirst.Deletion{
-		Asks:        always && admitted.spec == nil || kube.AsksRegistry(next.Spec, d.Pod, d.Node),
+		Asks:        always && admitted.spec == nil || ruleset.AsksRegistry(next.Spec, d.Pod, d.Node),
 		Rejected:    admitted.rejected,
 		NeverPulled: w.fleet.LacksPreloaded(d.Pod, next.Spec),
 	})
@@ -67,14 +69,14 @@ func (w *Webhook) riskOfDeletion(ctx context.Context, rules *kube.Rules, d kube.
 
 // lacking returns the images that must be downloaded for a replacement. For pods that are deleted together, it is those that any of
 // their nodes lacks.
-func (w *Webhook) lacking(ctx context.Context, d kube.Deletion, next kube.Replacement) []kube.Pull {
+func (w *Webhook) lacking(ctx context.Context, d ruleset.Deletion, next ruleset.Replacement) []inspect.Pull {
 	if !next.FitsNode {
-		return kube.Pulls(next.Spec)
+		return inspect.Pulls(next.Spec)
 	}
 	nodes := []string{d.Node.Name}
 	if deployment, isDeployment := d.Workload.(*appsv1.Deployment); isDeployment && deployment.Spec.Strategy.Type == appsv1.RecreateDeploymentStrategyType {
 		err := packed.Each(ctx, w.Client, func(sibling *corev1.Pod) {
-			if ownerUID(sibling) == ownerUID(d.Pod) && sibling.Spec.NodeName != "" && !kube.Finished(sibling) {
+			if ownerUID(sibling) == ownerUID(d.Pod) && sibling.Spec.NodeName != "" && !inspect.Finished(sibling) {
 				nodes = append(nodes, sibling.Spec.NodeName)
 			}
 		}, client.InNamespace(d.Pod.Namespace))
@@ -87,14 +89,14 @@ func (w *Webhook) lacking(ctx context.Context, d kube.Deletion, next kube.Replac
 
 // riskOf returns why the deletion for a replacement is held, or nothing. sibling is a pod of the workload, and known has the facts
 // that only the old pod and a dry run can tell.
-func (w *Webhook) riskOf(ctx context.Context, rules *kube.Rules, ns *corev1.Namespace, sibling *corev1.Pod, next kube.Replacement, lacking []kube.Pull, known pullfirst.Deletion) pullfirst.Risk {
-	invalid := kube.InvalidImage(next.Spec) != ""
+func (w *Webhook) riskOf(ctx context.Context, rules *ruleset.Rules, ns *corev1.Namespace, sibling *corev1.Pod, next ruleset.Replacement, lacking []inspect.Pull, known pullfirst.Deletion) pullfirst.Risk {
+	invalid := ruleset.InvalidImage(next.Spec) != ""
 	facts := pullfirst.Deletion{
 		Lacks:       invalid || len(lacking) > 0,
 		OthersLack:  len(lacking) == 0 && next.Owner.Kind != "DaemonSet" && w.fleet.SomeNodeLacks(next.Spec),
 		Rejected:    known.Rejected,
 		NeverPulled: known.NeverPulled,
-		Asks:        known.Asks || slices.ContainsFunc(kube.Pulls(next.Spec), func(p kube.Pull) bool { return p.Always }),
+		Asks:        known.Asks || slices.ContainsFunc(inspect.Pulls(next.Spec), func(p inspect.Pull) bool { return p.Always }),
 		Always:      next.When == v1alpha1.PullFirstAlways,
 		Paused:      next.Paused,
 		Waves:       next.Waves,
@@ -103,21 +105,21 @@ func (w *Webhook) riskOf(ctx context.Context, rules *kube.Rules, ns *corev1.Name
 			if invalid {
 				return pullfirst.ImageMissing
 			}
-			return w.probe(ctx, rules.Auditable(next.Spec, ns.Labels), kube.Pulls(next.Spec), lacking)
+			return w.probe(ctx, rules.Auditable(next.Spec, ns.Labels), inspect.Pulls(next.Spec), lacking)
 		},
 		Covered: func() bool { return w.covers(next, rules.NeedsOf(lacking, next.Spec, ns.Labels)) },
 	}
 	if next.Owner.Kind == "Deployment" && facts.Lacks && !facts.OthersHeld {
 		// The pull secrets may be those of a new pod, which anybody can make up. Its answer must not become that of the real pods.
 		key := rolloutOf(next)
-		key.revision += kube.Digest(next.Spec.ImagePullSecrets)
+		key.revision += inspect.Digest(next.Spec.ImagePullSecrets)
 		return w.risks.get(w.Clock.Now(), key, facts.Judge)
 	}
 	return facts.Judge()
 }
 
 // covers reports whether the quota covers a replacement, and counts it if so.
-func (w *Webhook) covers(next kube.Replacement, needs []intake.Need[string]) bool {
+func (w *Webhook) covers(next ruleset.Replacement, needs []intake.Need[string]) bool {
 	var beat time.Time
 	if w.Beat != nil {
 		beat = w.Beat()
@@ -126,12 +128,12 @@ func (w *Webhook) covers(next kube.Replacement, needs []intake.Need[string]) boo
 }
 
 // probe asks the registries for all images that the replacement would request, at the same time.
-func (w *Webhook) probe(ctx context.Context, images []kube.Budgeted, pulls, lacking []kube.Pull) pullfirst.Risk {
+func (w *Webhook) probe(ctx context.Context, images []ruleset.Budgeted, pulls, lacking []inspect.Pull) pullfirst.Risk {
 	risks := make([]pullfirst.Risk, min(len(images), maxImages))
 	var asking sync.WaitGroup
 	for i, image := range images[:len(risks)] {
-		download := slices.ContainsFunc(lacking, func(p kube.Pull) bool { return p.Image == image.Image })
-		if download || slices.ContainsFunc(pulls, func(p kube.Pull) bool { return p.Image == image.Image && p.Always }) {
+		download := slices.ContainsFunc(lacking, func(p inspect.Pull) bool { return p.Image == image.Image })
+		if download || slices.ContainsFunc(pulls, func(p inspect.Pull) bool { return p.Image == image.Image && p.Always }) {
 			asking.Go(func() { risks[i] = w.Probe(ctx, image, download) })
 		}
 	}

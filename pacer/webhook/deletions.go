@@ -16,10 +16,13 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/ruleset"
+	"github.com/pullpace/pace/internal/kube/tracking"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/wording"
 )
 
@@ -47,7 +50,7 @@ func (w *Webhook) deletion(ctx context.Context, req admission.Request) admission
 	dryRun := req.DryRun != nil && *req.DryRun
 	switch user := req.UserInfo.Username; {
 	case dryRun, !w.mayHoldDeletions():
-	case kube.ByOwnController(user, &pod):
+	case ruleset.ByOwnController(user, &pod):
 		return w.holdDeletion(ctx, user, &pod)
 	case w.rules.Load().NamesOperator(user):
 		return w.holdForOperator(ctx, req.UserInfo, &pod)
@@ -57,7 +60,7 @@ func (w *Webhook) deletion(ctx context.Context, req admission.Request) admission
 
 // holdDeletion answers a user that may be rolling out the pod's workload.
 func (w *Webhook) holdDeletion(ctx context.Context, user string, pod *corev1.Pod) admission.Response {
-	if !kube.Serves(pod) {
+	if !inspect.Serves(pod) {
 		return admission.Allowed("")
 	}
 	marking, cancel := context.WithTimeout(ctx, markedWithin)
@@ -99,10 +102,10 @@ func (w *Webhook) holdDeletion(ctx context.Context, user string, pod *corev1.Pod
 }
 
 // answerMarked answers by the mark of a pod. It returns false if the pod has none that applies.
-func (w *Webhook) answerMarked(pod *corev1.Pod, next kube.Replacement) (admission.Response, bool) {
+func (w *Webhook) answerMarked(pod *corev1.Pod, next ruleset.Replacement) (admission.Response, bool) {
 	mark, marked := gate.DeletionOf(pod)
 	overdue := mark.Expires() && pullfirst.Overdue(w.Clock.Now(), gate.HoldUntil(pod))
-	unreadySince := kube.UnreadySince(pod)
+	unreadySince := inspect.UnreadySince(pod)
 	needsRepair := !unreadySince.IsZero() && w.Clock.Since(unreadySince) > unreadyFor && mark.State != v1alpha1.DeletionFailing
 	switch {
 	case !marked || mark.Revision != next.Revision || next.Mode != v1alpha1.Enforce:
@@ -147,7 +150,7 @@ func (w *Webhook) readPod(ctx context.Context, key client.ObjectKey) (pod *corev
 
 // isPremature reports whether the API server shows that a pod's controller does not want this deletion yet. Such a request is made up,
 // or its controller has an outdated cache and will look again. So it is denied without a mark, and begins no hold.
-func (w *Webhook) isPremature(ctx context.Context, d kube.Deletion) bool {
+func (w *Webhook) isPremature(ctx context.Context, d ruleset.Deletion) bool {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
 	return d.IsPremature(func(name string) (*corev1.Pod, error) {
@@ -157,7 +160,7 @@ func (w *Webhook) isPremature(ctx context.Context, d kube.Deletion) bool {
 }
 
 // judgeDeletion returns why a deletion that is not held yet must be, or nothing.
-func (w *Webhook) judgeDeletion(ctx context.Context, rules *kube.Rules, d kube.Deletion, next kube.Replacement) pullfirst.Risk {
+func (w *Webhook) judgeDeletion(ctx context.Context, rules *ruleset.Rules, d ruleset.Deletion, next ruleset.Replacement) pullfirst.Risk {
 	// Shadow mode reports the releases that are at risk, and not the seconds that every sound one would wait.
 	observes := next.Mode != v1alpha1.Enforce
 	if observes {
@@ -180,16 +183,16 @@ func (w *Webhook) mayHoldDeletions() bool {
 }
 
 // deletionOf returns what is known around a deletion. Its workload is nil if that cannot be read, or is of no concern.
-func (w *Webhook) deletionOf(ctx context.Context, rules *kube.Rules, user string, pod *corev1.Pod) kube.Deletion {
-	d := kube.Deletion{User: user, Pod: pod, Namespace: w.namespace(ctx, pod.Namespace), Node: w.fleet.NodeNamed(pod.Spec.NodeName)}
-	owner := kube.OwnerOf(pod)
+func (w *Webhook) deletionOf(ctx context.Context, rules *ruleset.Rules, user string, pod *corev1.Pod) ruleset.Deletion {
+	d := ruleset.Deletion{User: user, Pod: pod, Namespace: w.namespace(ctx, pod.Namespace), Node: w.fleet.NodeNamed(pod.Spec.NodeName)}
+	owner := workload.OwnerOf(pod)
 	if !slices.Contains([]string{"StatefulSet", "DaemonSet", "Deployment"}, owner.Kind) {
 		return d
 	}
 	live, cancel := context.WithTimeout(ctx, workloadWithin)
 	defer cancel()
 	key := client.ObjectKey{Namespace: owner.Namespace, Name: owner.Name}
-	empty := func() client.Object { return kube.KindOf(owner.Kind).Object.DeepCopyObject().(client.Object) }
+	empty := func() client.Object { return workload.KindOf(owner.Kind).Object.DeepCopyObject().(client.Object) }
 	cached := empty()
 	// Most deletions are those of rolling updates and scale-downs, and cost no request.
 	wasHeld := gate.Kept(pod) || w.rollouts.heldLately(w.Clock.Now(), owner)
@@ -200,7 +203,7 @@ func (w *Webhook) deletionOf(ctx context.Context, rules *kube.Rules, user string
 	}
 	// A DaemonSet asks again and again for its kept pods. If the cache is behind, the controller soon removes the mark and so wakes it.
 	if set, isDaemonSet := cached.(*appsv1.DaemonSet); isDaemonSet && gate.Kept(pod) {
-		if mark, _ := gate.DeletionOf(pod); mark.Revision == kube.Digest(&set.Spec.Template) {
+		if mark, _ := gate.DeletionOf(pod); mark.Revision == inspect.Digest(&set.Spec.Template) {
 			d.Workload = cached
 			return d
 		}
@@ -221,20 +224,20 @@ func (w *Webhook) deletionOf(ctx context.Context, rules *kube.Rules, user string
 			}
 		}
 		d.Sets = sets.Items
-		d.Workload = kube.AsRolledOut(deployment, d.Sets)
+		d.Workload = tracking.AsRolledOut(deployment, d.Sets)
 	}
 	return d
 }
 
 // deny answers with 429, as a PodDisruptionBudget does. The pod's owner shows the message in an Event, and tries again.
-func (w *Webhook) deny(pod *corev1.Pod, next kube.Replacement, mark v1alpha1.DeletionMark) admission.Response {
+func (w *Webhook) deny(pod *corev1.Pod, next ruleset.Replacement, mark v1alpha1.DeletionMark) admission.Response {
 	w.DeletionJudged(next.Mode, string(pullfirst.KnownRisk(mark.Risk)))
 	until := gate.HoldUntil(pod)
 	if !mark.Expires() {
 		until = time.Time{}
 	}
 	_, why, _ := strings.Cut(pod.Annotations[v1alpha1.AnnotationHoldReason], ": ")
-	return denied(wording.DeniedDeletion(kube.KindOf(next.Owner.Kind).Short+"/"+next.Owner.Name, pod.Namespace, why, until))
+	return denied(wording.DeniedDeletion(workload.KindOf(next.Owner.Kind).Short+"/"+next.Owner.Name, pod.Namespace, why, until))
 }
 
 func denied(message string) admission.Response {

@@ -13,10 +13,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/pullpace/pace/internal/kube/estimate"
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/test/shop"
 )
 
@@ -61,7 +63,7 @@ func drawDeletion(t *rapid.T) *deletionCase {
 }
 
 func (c *deletionCase) template() *corev1.PodTemplateSpec {
-	template, _ := kube.TemplateOf(c.workload)
+	template, _ := workload.TemplateOf(c.workload)
 	return template
 }
 
@@ -192,7 +194,7 @@ func checkDeletion(t *testing.T, r *rapid.T, first string, names []string) {
 		reasonsToPass(r)[name](c)
 	}
 	if rapid.Bool().Draw(r, "the deletion was held before") && first != "every node has the image of a rollback" && first != "the pod is not Ready" {
-		mark := v1alpha1.DeletionMark{Revision: kube.Digest(c.template()), Since: shop.Start, State: v1alpha1.DeletionFailing}
+		mark := v1alpha1.DeletionMark{Revision: inspect.Digest(c.template()), Since: shop.Start, State: v1alpha1.DeletionFailing}
 		gate.Keep(c.pod, mark, shop.Start, "")
 	}
 	objects := []client.Object{c.pod, c.namespace}
@@ -204,7 +206,7 @@ func checkDeletion(t *testing.T, r *rapid.T, first string, names []string) {
 	}
 	d := makeDeletingIn(t, interceptor.Funcs{}, objects...)
 	d.webhook.rule(t, shop.Budget(100), c.policy)
-	d.webhook.fleet = kube.FleetOf([]corev1.Node{*c.node}, nil)
+	d.webhook.fleet = estimate.FleetOf([]corev1.Node{*c.node}, nil)
 	d.webhook.Beating = func() bool { return !c.controllerDown }
 	d.registry = rapid.SampledFrom([]pullfirst.Risk{"", pullfirst.ImageMissing, pullfirst.RegistryFails}).Draw(r, "registry")
 	before := d.stored(c.pod)

@@ -21,10 +21,13 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
+	"github.com/pullpace/pace/internal/kube/estimate"
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/ruleset"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/wording"
 	"github.com/pullpace/pace/test/shop"
 )
@@ -62,7 +65,7 @@ func makeDeletingIn(t testing.TB, funcs interceptor.Funcs, objects ...client.Obj
 	w.StatusWriter = c.Status()
 	w.Clock = d.clock
 	w.Events = d.events
-	w.Probe = func(context.Context, kube.Budgeted, bool) pullfirst.Risk { return d.registry }
+	w.Probe = func(context.Context, ruleset.Budgeted, bool) pullfirst.Risk { return d.registry }
 	w.DeletionJudged = func(v1alpha1.Mode, string) {}
 	w.rule(t, shop.Budget(100), shop.PullFirstPolicy(v1alpha1.PullFirstWhenAtRisk))
 	d.offer(v1alpha1.AccountStatus{})
@@ -196,19 +199,19 @@ func TestARollbackRestartsNoKeptPodWhoseControllerHasNotSeenIt(t *testing.T) {
 		return !answer.Allowed && answer.Result.Message == wording.RolledBackDeletion
 	}
 	db, agent := shop.StatefulSet(), shop.DaemonSet()
-	for user, workload := range map[string]client.Object{statefulSetController: db, daemonSetController: agent} {
-		pod := shop.OutdatedPod(workload, 0, "a")
-		template, _ := kube.TemplateOf(workload)
-		gate.Keep(pod, v1alpha1.DeletionMark{Revision: kube.Digest(template), Since: shop.Start, State: v1alpha1.DeletionFailing}, shop.Start, "")
+	for user, object := range map[string]client.Object{statefulSetController: db, daemonSetController: agent} {
+		pod := shop.OutdatedPod(object, 0, "a")
+		template, _ := workload.TemplateOf(object)
+		gate.Keep(pod, v1alpha1.DeletionMark{Revision: inspect.Digest(template), Since: shop.Start, State: v1alpha1.DeletionFailing}, shop.Start, "")
 		template.Spec.Containers[0].Image = pod.Spec.Containers[0].Image
-		if answer := makeDeleting(t, interceptor.Funcs{}, workload, pod).ask(user, pod); !awaitsRollback(answer) {
+		if answer := makeDeleting(t, interceptor.Funcs{}, object, pod).ask(user, pod); !awaitsRollback(answer) {
 			t.Errorf("%s is not told to wait for the rollback: %+v", user, answer.Result)
 		}
 		db.Status.ObservedGeneration = db.Generation
 		agent.Status.ObservedGeneration = agent.Generation
-		workload.SetResourceVersion("")
+		object.SetResourceVersion("")
 		pod.ResourceVersion = ""
-		if answer := makeDeleting(t, interceptor.Funcs{}, workload, pod).ask(user, pod); awaitsRollback(answer) {
+		if answer := makeDeleting(t, interceptor.Funcs{}, object, pod).ask(user, pod); awaitsRollback(answer) {
 			t.Errorf("%s has seen the rollback, and is still told to wait for it", user)
 		}
 		db.Status.ObservedGeneration = 0
@@ -230,7 +233,7 @@ func TestARollbackRestartsNoKeptPodOfADeployment(t *testing.T) {
 		web, old := shop.Replacing(shop.Surge(0))
 		pod := shop.OutdatedPod(old, 0, "a")
 		if tc.wasHeld {
-			mark := v1alpha1.DeletionMark{Revision: kube.Digest(&web.Spec.Template), Since: shop.Start, State: v1alpha1.DeletionFailing}
+			mark := v1alpha1.DeletionMark{Revision: inspect.Digest(&web.Spec.Template), Since: shop.Start, State: v1alpha1.DeletionFailing}
 			gate.Keep(pod, mark, shop.Start, "")
 		}
 		shop.Tag("v1")(web)
@@ -296,7 +299,7 @@ func TestOnlyAPullAtRiskHoldsADeletion(t *testing.T) {
 				d.webhook.rule(t, shop.Budget(100), c.policy)
 			}
 			if c.cached {
-				d.webhook.fleet = kube.NewFleet()
+				d.webhook.fleet = estimate.NewFleet()
 				d.hasImage("a", "docker.io/acme/web:v2")
 			}
 			if got := d.riskFor(statefulSetController, pod); got != c.want {
@@ -374,7 +377,7 @@ func TestAMarkDecidesOnlyForItsRevisionAndUntilItsDeadline(t *testing.T) {
 			t.Parallel()
 			db := shop.StatefulSet()
 			pod := shop.OutdatedPod(db, 2, "a")
-			mark := v1alpha1.DeletionMark{Revision: kube.Digest(db.Spec.Template), Since: shop.Start, State: c.state}
+			mark := v1alpha1.DeletionMark{Revision: inspect.Digest(db.Spec.Template), Since: shop.Start, State: c.state}
 			if c.revision != "" {
 				mark.Revision = c.revision
 			}
@@ -491,7 +494,7 @@ func TestARestartIsHeldUnlessItsReplacementNeedsNoRegistry(t *testing.T) {
 		d.webhook.rule(t, shop.Budget(100), shop.PullFirstPolicy(v1alpha1.PullFirstAlways))
 		node := shop.Node("a")
 		node.Status.NodeInfo.KubeletVersion = "v1.35.0"
-		d.webhook.fleet = kube.FleetOf([]corev1.Node{*node}, []corev1.Pod{*pod})
+		d.webhook.fleet = estimate.FleetOf([]corev1.Node{*node}, []corev1.Pod{*pod})
 		if tc.otherNode {
 			d.webhook.fleet.Node(shop.Node("b"))
 		}
@@ -514,7 +517,7 @@ func TestAKeptPodOutlastsAMomentWithoutReadiness(t *testing.T) {
 	} {
 		web, old := shop.Replacing(shop.Recreate)
 		pod := shop.OutdatedPod(old, 0, "a")
-		gate.Keep(pod, v1alpha1.DeletionMark{Revision: kube.Digest(web.Spec.Template), Since: shop.Start, State: tc.state}, shop.Start.Add(time.Hour), "")
+		gate.Keep(pod, v1alpha1.DeletionMark{Revision: inspect.Digest(web.Spec.Template), Since: shop.Start, State: tc.state}, shop.Start.Add(time.Hour), "")
 		pod.Status.Conditions[0].Status = corev1.ConditionFalse
 		pod.Status.Conditions[0].LastTransitionTime = metav1.NewTime(shop.Start.Add(-tc.unready))
 		if got := makeDeleting(t, interceptor.Funcs{}, web, old, pod).ask(replicaSetController, pod).Allowed; got != tc.allowed {

@@ -9,9 +9,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 )
 
 // drainGivenUpAfter is how long nobody must evict from a cordoned node until the next eviction begins another drain.
@@ -23,10 +23,10 @@ type heldDrains struct {
 	// byNode is kept in memory, because the marks are on pods, whose owners could prolong a hold by changing them.
 	byNode map[string]heldDrain
 	// marked has the pods with the mark of an eviction by the UID of their controller, and markedAt when that last changed.
-	marked   kube.Index[types.UID, types.UID, bool]
+	marked   inspect.Index[types.UID, types.UID, bool]
 	markedAt map[types.UID]time.Time
 	// failing has the registries from which pods fail to pull, by node and pod.
-	failing kube.Index[string, types.UID, []string]
+	failing inspect.Index[string, types.UID, []string]
 }
 
 type heldDrain struct{ since, askedAt time.Time }
@@ -34,9 +34,9 @@ type heldDrain struct{ since, askedAt time.Time }
 func newHeldDrains() *heldDrains {
 	return &heldDrains{
 		byNode:   map[string]heldDrain{},
-		marked:   kube.Index[types.UID, types.UID, bool]{},
+		marked:   inspect.Index[types.UID, types.UID, bool]{},
 		markedAt: map[types.UID]time.Time{},
-		failing:  kube.Index[string, types.UID, []string]{},
+		failing:  inspect.Index[string, types.UID, []string]{},
 	}
 }
 
@@ -73,7 +73,7 @@ func (h *heldDrains) end(node string) {
 func (h *heldDrains) seePod(now time.Time, pod *corev1.Pod, gone bool) {
 	mark, _ := gate.DeletionOf(pod)
 	var hosts []string
-	for _, f := range kube.Failing(pod) {
+	for _, f := range inspect.Failing(pod) {
 		if mayBeOfNode(f.Class) {
 			hosts = append(hosts, f.Host)
 		}
@@ -98,11 +98,11 @@ func mayBeOfNode(class feedback.Class) bool {
 }
 
 // fails reports whether a node fails to pull from the registry of one of some images.
-func (h *heldDrains) fails(node string, pulls []kube.Pull) bool {
+func (h *heldDrains) fails(node string, pulls []inspect.Pull) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	for _, hosts := range h.failing[node] {
-		if slices.ContainsFunc(pulls, func(p kube.Pull) bool { return slices.Contains(hosts, p.Host) }) {
+		if slices.ContainsFunc(pulls, func(p inspect.Pull) bool { return slices.Contains(hosts, p.Host) }) {
 			return true
 		}
 	}

@@ -17,10 +17,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/ruleset"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/wording"
 )
 
@@ -34,7 +36,7 @@ type evicted struct {
 	namespace *corev1.Namespace
 	node      *corev1.Node
 	workload  client.Object
-	terms     kube.DrainTerms
+	terms     ruleset.DrainTerms
 }
 
 // eviction holds the evictions of operators, of failing rollouts and of drains. Nothing here depends on the eviction taking place, because a
@@ -70,12 +72,12 @@ func (w *Webhook) eviction(ctx context.Context, req admission.Request) admission
 }
 
 // evictionInDrain denies the eviction of a running pod until another node has its images. It marks the pod as [Webhook.deletion] does.
-func (w *Webhook) evictionInDrain(ctx context.Context, rules *kube.Rules, e evicted) admission.Response {
+func (w *Webhook) evictionInDrain(ctx context.Context, rules *ruleset.Rules, e evicted) admission.Response {
 	var holds bool
 	if e.terms, holds = rules.DrainTermsOf(e.pod, e.namespace, e.workload.GetAnnotations()); !holds {
 		return admission.Allowed("")
 	}
-	if e.node = w.nodeThatMayWait(ctx, e.pod); e.node == nil || !kube.Draining(e.node) {
+	if e.node = w.nodeThatMayWait(ctx, e.pod); e.node == nil || !inspect.Draining(e.node) {
 		return admission.Allowed("")
 	}
 	now := w.Clock.Now().UTC().Truncate(time.Second)
@@ -128,7 +130,7 @@ func byTerminationHandler(req admission.Request) bool {
 func (w *Webhook) evictedBy(ctx context.Context, req admission.Request) (evicted, bool) {
 	pod, _ := w.readPod(ctx, client.ObjectKey{Namespace: req.Namespace, Name: req.Name})
 	e := evicted{pod: pod, namespace: w.namespace(ctx, req.Namespace)}
-	if pod == nil || !kube.Serves(pod) {
+	if pod == nil || !inspect.Serves(pod) {
 		return e, false
 	}
 	e.workload = w.workloadOf(ctx, e.pod)
@@ -139,13 +141,13 @@ func (w *Webhook) evictedBy(ctx context.Context, req admission.Request) (evicted
 func (w *Webhook) nodeThatMayWait(ctx context.Context, pod *corev1.Pod) *corev1.Node {
 	node := w.fleet.NodeNamed(pod.Spec.NodeName)
 	// kubectl evicts a few milliseconds after it has cordoned the node, before our cache has that.
-	if node == nil || !kube.Draining(node) {
+	if node == nil || !inspect.Draining(node) {
 		var current corev1.Node
 		if tryGet(ctx, cmp.Or(w.Live, w.Client), client.ObjectKey{Name: pod.Spec.NodeName}, &current) {
 			node = &current
 		}
 	}
-	if node == nil || !kube.EvictionMayWait(node) || w.mayBeInterrupted(ctx, node) {
+	if node == nil || !inspect.EvictionMayWait(node) || w.mayBeInterrupted(ctx, node) {
 		return nil
 	}
 	return node
@@ -153,11 +155,11 @@ func (w *Webhook) nodeThatMayWait(ctx context.Context, pod *corev1.Pod) *corev1.
 
 // workloadOf returns the Deployment, StatefulSet or DaemonSet of a pod. It is empty if there is none.
 func (w *Webhook) workloadOf(ctx context.Context, pod *corev1.Pod) client.Object {
-	owner := kube.OwnerOf(pod)
+	owner := workload.OwnerOf(pod)
 	if !slices.Contains([]string{"Deployment", "StatefulSet", "DaemonSet"}, owner.Kind) {
 		return &metav1.PartialObjectMetadata{}
 	}
-	workload := kube.KindOf(owner.Kind).Object.DeepCopyObject().(client.Object)
+	workload := workload.KindOf(owner.Kind).Object.DeepCopyObject().(client.Object)
 	tryGet(ctx, w.Client, client.ObjectKey{Namespace: owner.Namespace, Name: owner.Name}, workload, client.UnsafeDisableDeepCopy)
 	return workload
 }
@@ -169,7 +171,7 @@ func (w *Webhook) mayBeInterrupted(ctx context.Context, node *corev1.Node) bool 
 		return false
 	}
 	var claim unstructured.Unstructured
-	claim.SetGroupVersionKind(kube.NodeClaimKind())
+	claim.SetGroupVersionKind(inspect.NodeClaimKind())
 	for _, owner := range node.OwnerReferences {
 		if owner.Kind == claim.GetKind() {
 			tryGet(ctx, cmp.Or(w.Live, w.Client), client.ObjectKey{Name: owner.Name}, &claim)
@@ -187,16 +189,16 @@ func (w *Webhook) mayBeInterrupted(ctx context.Context, node *corev1.Node) bool 
 }
 
 // riskOfEviction returns why the replacement of a pod needs a node that has its images, or nothing. warm says that one has them.
-func (w *Webhook) riskOfEviction(ctx context.Context, rules *kube.Rules, e evicted) (risk pullfirst.Risk, warm bool) {
-	spec := kube.MovedSpec(e.pod)
-	if kube.ReturnsUpdated(e.workload, e.pod) {
-		spec = cmp.Or(w.admitted(ctx, e.workload, e.pod).spec, &kube.DryRunPod(e.workload, e.pod).Spec)
+func (w *Webhook) riskOfEviction(ctx context.Context, rules *ruleset.Rules, e evicted) (risk pullfirst.Risk, warm bool) {
+	spec := inspect.MovedSpec(e.pod)
+	if ruleset.ReturnsUpdated(e.workload, e.pod) {
+		spec = cmp.Or(w.admitted(ctx, e.workload, e.pod).spec, &ruleset.DryRunPod(e.workload, e.pod).Spec)
 	}
-	pulls := kube.Pulls(spec)
-	zoned := kube.StaysInZone(e.pod)
+	pulls := inspect.Pulls(spec)
+	zoned := inspect.StaysInZone(e.pod)
 	facts := pullfirst.Eviction{
 		Always: e.terms.When == v1alpha1.PullFirstAlways,
-		Asks:   slices.ContainsFunc(pulls, func(p kube.Pull) bool { return p.Always }),
+		Asks:   slices.ContainsFunc(pulls, func(p inspect.Pull) bool { return p.Always }),
 	}
 	var targets []string
 	for _, place := range w.fleet.Places(spec) {
@@ -212,7 +214,7 @@ func (w *Webhook) riskOfEviction(ctx context.Context, rules *kube.Rules, e evict
 	facts.Lacks = len(lacking) > 0
 	facts.Probe = func() pullfirst.Risk { return w.probe(ctx, rules.Auditable(spec, e.namespace.Labels), pulls, lacking) }
 	facts.Covered = func() bool {
-		next := kube.Replacement{Owner: kube.OwnerOf(e.pod), Revision: v1alpha1.DrainRevision, Together: 1}
+		next := ruleset.Replacement{Owner: workload.OwnerOf(e.pod), Revision: v1alpha1.DrainRevision, Together: 1}
 		return w.covers(next, rules.NeedsOf(lacking, spec, e.namespace.Labels))
 	}
 	return facts.Judge(), warm

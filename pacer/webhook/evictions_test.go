@@ -20,10 +20,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
+	"github.com/pullpace/pace/internal/kube/estimate"
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/test/shop"
 )
 
@@ -55,7 +57,7 @@ func (s *drainScene) start(t *testing.T, more ...client.Object) *deleting {
 	t.Helper()
 	d := makeDeleting(t, s.funcs, append(more, s.workload, s.pod, s.drained)...)
 	d.webhook.rule(t, shop.Budget(100), s.policy)
-	d.webhook.fleet = kube.FleetOf([]corev1.Node{*shop.Node("a"), *s.new}, nil)
+	d.webhook.fleet = estimate.FleetOf([]corev1.Node{*shop.Node("a"), *s.new}, nil)
 	return d
 }
 
@@ -215,7 +217,7 @@ func TestTheReplacementOfAHeldEvictionIsGatedAlthoughQuotaIsAmple(t *testing.T) 
 	s.evict(d, s.pod)
 	next := shop.OutdatedPod(shop.ReplicaSet("v1", 1), 1, "")
 	gated := func() bool {
-		_, gated := d.webhook.judgeReplacement(t.Context(), d.webhook.rules.Load(), kube.Case{Pod: next, Namespace: shop.Namespace(nil)})
+		_, gated := d.webhook.judgeReplacement(t.Context(), d.webhook.rules.Load(), ruleset.Case{Pod: next, Namespace: shop.Namespace(nil)})
 		return gated
 	}
 	d.webhook.see(t.Context(), d.stored(s.pod), nil)
@@ -231,7 +233,7 @@ func TestTheReplacementOfAHeldEvictionIsGatedAlthoughQuotaIsAmple(t *testing.T) 
 func TestEvictionsThatAreHeldAllTheSame(t *testing.T) {
 	t.Parallel()
 	expired := &unstructured.Unstructured{}
-	expired.SetGroupVersionKind(kube.NodeClaimKind())
+	expired.SetGroupVersionKind(inspect.NodeClaimKind())
 	expired.SetName("claim")
 	expired.SetCreationTimestamp(metav1.NewTime(shop.Start.Add(-720 * time.Hour)))
 	if err := unstructured.SetNestedField(expired.Object, "720h", "spec", "expireAfter"); err != nil {

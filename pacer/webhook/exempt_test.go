@@ -11,9 +11,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 	"sigs.k8s.io/yaml"
 
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/test/shop"
 )
 
@@ -29,7 +29,7 @@ func overlay(t *testing.T, object client.Object, fields string) {
 func checkGate(t *testing.T, w *Webhook, pod *corev1.Pod, want core.Reason) {
 	t.Helper()
 	var got core.Reason
-	w.Admitted = func(v kube.Verdict) { got = v.Reason }
+	w.Admitted = func(v ruleset.Verdict) { got = v.Reason }
 	if gated := gate.Gated(admit(t, w, pod, false)); gated != (want == "") || got != want {
 		t.Errorf("gated: %t, with the reason %q, want the reason %q", gated, got, want)
 	}

@@ -15,11 +15,13 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/ruleset"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/wording"
 )
 
@@ -29,11 +31,11 @@ const noteDrainWithin = 3 * time.Second
 // failingRollouts knows the pods that are kept because their rollout fails. It is safe for concurrent use.
 type failingRollouts struct {
 	mu   sync.RWMutex
-	pods kube.Index[string, types.UID, failingPod] // by namespace
+	pods inspect.Index[string, types.UID, failingPod] // by namespace
 }
 
 type failingPod struct {
-	owner kube.Owner
+	owner workload.Owner
 	name  string
 	drain v1alpha1.WaitingDrain
 }
@@ -48,7 +50,7 @@ func (f *failingRollouts) seePod(pod *corev1.Pod, gone bool) {
 	var next failingPod
 	mark, fails := failsInRollout(pod)
 	if fails {
-		next = failingPod{owner: kube.OwnerOf(pod), name: pod.Name, drain: mark.Drain}
+		next = failingPod{owner: workload.OwnerOf(pod), name: pod.Name, drain: mark.Drain}
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -62,7 +64,7 @@ func (f *failingRollouts) isIn(namespace string) bool {
 }
 
 // of returns such pods of a workload, by name.
-func (f *failingRollouts) of(owner kube.Owner) (pods []failingPod) {
+func (f *failingRollouts) of(owner workload.Owner) (pods []failingPod) {
 	f.mu.RLock()
 	defer f.mu.RUnlock()
 	for _, p := range f.pods[owner.Namespace] {
@@ -76,19 +78,19 @@ func (f *failingRollouts) of(owner kube.Owner) (pods []failingPod) {
 
 // evictionInFailingRollout denies the eviction of a pod that would return with a template that is known to fail. It returns false for all
 // other evictions. It needs no running controller, because the failsafe removes the marks that it goes by.
-func (w *Webhook) evictionInFailingRollout(ctx context.Context, rules *kube.Rules, e evicted) (admission.Response, bool) {
-	owner := kube.OwnerOf(e.pod)
+func (w *Webhook) evictionInFailingRollout(ctx context.Context, rules *ruleset.Rules, e evicted) (admission.Response, bool) {
+	owner := workload.OwnerOf(e.pod)
 	failing := w.failing.of(owner)
 	maxHold, holds := rules.FailingTermsOf(e.pod, e.namespace, e.workload.GetAnnotations())
 	if len(failing) == 0 || !holds || !w.wouldNotReturn(ctx, e) {
 		return admission.Response{}, false
 	}
 	node := w.nodeThatMayWait(ctx, e.pod)
-	if node == nil || kube.Draining(node) && !kube.Moves(e.pod) { // the pod of a DaemonSet goes with its node
+	if node == nil || inspect.Draining(node) && !workload.Moves(e.pod) { // the pod of a DaemonSet goes with its node
 		return admission.Response{}, false
 	}
 	var until time.Time
-	if kube.Draining(node) {
+	if inspect.Draining(node) {
 		now := w.Clock.Now().UTC().Truncate(time.Second)
 		drain := v1alpha1.WaitingDrain{Node: node.Name, Since: w.drains.since(now, node.Name)}
 		noted := slices.IndexFunc(failing, func(p failingPod) bool { return p.drain.Node == node.Name })
@@ -106,7 +108,7 @@ func (w *Webhook) evictionInFailingRollout(ctx context.Context, rules *kube.Rule
 		}
 	}
 	w.DeletionJudged(v1alpha1.Enforce, string(pullfirst.OthersHeld))
-	return denied(wording.DeniedFailingEviction(kube.KindOf(owner.Kind).Short+"/"+owner.Name, owner.Namespace, node.Name, until)), true
+	return denied(wording.DeniedFailingEviction(workload.KindOf(owner.Kind).Short+"/"+owner.Name, owner.Namespace, node.Name, until)), true
 }
 
 // wouldNotReturn reports whether the replacement of a pod would have the template of its workload's failing rollout.
@@ -118,7 +120,7 @@ func (w *Webhook) wouldNotReturn(ctx context.Context, e evicted) bool {
 	if owner := metav1.GetControllerOf(e.pod); owner != nil && owner.Kind == "ReplicaSet" {
 		set = find[appsv1.ReplicaSet](ctx, w, client.ObjectKey{Namespace: e.pod.Namespace, Name: owner.Name}, owner.UID)
 	}
-	return kube.ReturnsFromNewestTemplate(e.workload, set, e.pod)
+	return ruleset.ReturnsFromNewestTemplate(e.workload, set, e.pod)
 }
 
 // noteDrain writes a drain into the mark of a failing pod. So the controller can warn of it, and other replicas have the same deadline.

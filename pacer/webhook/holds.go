@@ -14,12 +14,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/ruleset"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/heartbeat"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/proof"
 )
 
@@ -28,7 +30,7 @@ import (
 func (w *Webhook) pod(ctx context.Context, req admission.Request) admission.Response {
 	_, pod := read[corev1.Pod](ctx, w, req)
 	// Pace's dry run of a replacement must not count as a pod, and a pre-pull pod has waited before it is created.
-	if pod == nil || w.own(req) && (strings.HasPrefix(pod.GenerateName, kube.DryRunName) || kube.PullsFirst(pod)) {
+	if pod == nil || w.own(req) && (strings.HasPrefix(pod.GenerateName, ruleset.DryRunName) || inspect.PullsFirst(pod)) {
 		return admission.Allowed("")
 	}
 	before, dryRun := bare(pod).DeepCopy(), req.DryRun != nil && *req.DryRun
@@ -41,7 +43,7 @@ func (w *Webhook) pod(ctx context.Context, req admission.Request) admission.Resp
 	}
 	verdict := w.judge(ctx, pod, ns, earlier)
 	if (verdict.Hold || verdict.Lead || verdict.Passes()) && !w.Beating() {
-		verdict = kube.Verdict{Reason: core.FailOpen}
+		verdict = ruleset.Verdict{Reason: core.FailOpen}
 	}
 	verdict = w.suspensions.apply(now, pod, verdict, dryRun, earlier)
 	if earlier == notAsked || verdict.Hold && earlier != gated {
@@ -117,7 +119,7 @@ func (w *Webhook) explain(pod *corev1.Pod, ns *corev1.Namespace) {
 		return
 	}
 	registry, _, _ := strings.Cut(string(images[0].Image), "/")
-	owner := kube.OwnerOf(pod)
+	owner := workload.OwnerOf(pod)
 	pod.Annotations[v1alpha1.AnnotationHoldReason] = fmt.Sprintf("%s: %s is rate limiting pulls. This pod is queued, and starts by %s at the latest. For the expected time, run: %s",
 		core.WaitingForBudget, registry, pod.Annotations[v1alpha1.AnnotationHoldUntil],
 		shell.Command("kubectl pace explain %s/%s -n %s", strings.ToLower(owner.Kind), owner.Name, owner.Namespace))
@@ -146,8 +148,8 @@ func (w *Webhook) quote(ctx context.Context, pod *corev1.Pod, ns *corev1.Namespa
 		}
 		return
 	}
-	t := kube.Template{
-		Namespace: ns, Owner: kube.Owner{Kind: ask.Kind, Namespace: pod.Namespace, Name: ask.Name}, EachNode: kube.KindOf(ask.Kind).EachNode,
+	t := ruleset.Template{
+		Namespace: ns, Owner: workload.Owner{Kind: ask.Kind, Namespace: pod.Namespace, Name: ask.Name}, EachNode: workload.KindOf(ask.Kind).EachNode,
 		Pods: &corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: pod.Labels, Annotations: pod.Annotations}, Spec: pod.Spec},
 	}
 	if ask.Strategy != nil {
@@ -164,12 +166,12 @@ func (w *Webhook) quote(ctx context.Context, pod *corev1.Pod, ns *corev1.Namespa
 }
 
 // judge decides whether a new pod waits: what is known of it, one rule, one answer.
-func (w *Webhook) judge(ctx context.Context, pod *corev1.Pod, ns *corev1.Namespace, earlier earlierAnswer) kube.Verdict {
+func (w *Webhook) judge(ctx context.Context, pod *corev1.Pod, ns *corev1.Namespace, earlier earlierAnswer) ruleset.Verdict {
 	switch {
 	case w.Ready(nil) != nil:
-		return kube.Verdict{Reason: core.Excluded}
+		return ruleset.Verdict{Reason: core.Excluded}
 	case ns == nil:
-		return kube.Verdict{Reason: core.NotOptedIn}
+		return ruleset.Verdict{Reason: core.NotOptedIn}
 	}
 	c, rules := w.caseOf(ctx, pod, ns), w.rulesForPods()
 	if verdict, gated := w.judgeReplacement(ctx, rules, c); gated {
@@ -183,20 +185,20 @@ func (w *Webhook) judge(ctx context.Context, pod *corev1.Pod, ns *corev1.Namespa
 	switch {
 	case w.passes.needsTurn(now, pod):
 	case earlier == passed && w.passes.allows(1, needs):
-		return kube.Verdict{Reason: core.Budget}
+		return ruleset.Verdict{Reason: core.Budget}
 	case earlier == passed && w.warmRoom(pod) > 0:
-		return kube.Verdict{Reason: core.Warm}
+		return ruleset.Verdict{Reason: core.Warm}
 	case w.passes.startFar(now, w.Beat(), c, needs):
-		return kube.Verdict{Reason: core.Budget}
+		return ruleset.Verdict{Reason: core.Budget}
 	case w.passes.startWarm(now, w.warmRoom(pod)):
-		return kube.Verdict{Reason: core.Warm}
+		return ruleset.Verdict{Reason: core.Warm}
 	}
 	return verdict
 }
 
 // caseOf returns what is known of a new pod.
-func (w *Webhook) caseOf(ctx context.Context, pod *corev1.Pod, ns *corev1.Namespace) kube.Case {
-	c := kube.Case{Pod: pod, Namespace: ns, Gated: w.held.in(pod.Namespace), Hopeless: map[string]bool{}}
+func (w *Webhook) caseOf(ctx context.Context, pod *corev1.Pod, ns *corev1.Namespace) ruleset.Case {
+	c := ruleset.Case{Pod: pod, Namespace: ns, Gated: w.held.in(pod.Namespace), Hopeless: map[string]bool{}}
 	c.Deployment = w.deploymentOf(ctx, pod)
 	var budgets v1alpha1.PullBudgetList
 	if tryList(ctx, w.Client, &budgets, client.UnsafeDisableDeepCopy) {
@@ -218,7 +220,7 @@ func (w *Webhook) warmRoom(pod *corev1.Pod) int {
 	if adds != nil && !adds.Autoscaler && len(adds.NodePools) == 0 {
 		return room
 	}
-	if !kube.FillsRoom(pod) {
+	if !inspect.FillsRoom(pod) {
 		return 0
 	}
 	return room / 10
@@ -228,7 +230,7 @@ func (w *Webhook) warmRoom(pod *corev1.Pod) int {
 // cache has it, or while the cache still has an older one of that name. So it goes by the UID that the ReplicaSet
 // has.
 func (w *Webhook) deploymentOf(ctx context.Context, pod *corev1.Pod) *appsv1.Deployment {
-	owner := kube.OwnerOf(pod)
+	owner := workload.OwnerOf(pod)
 	if owner.Kind != "Deployment" {
 		return nil
 	}

@@ -12,12 +12,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/internal/refusal"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/internal/marks"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/wording"
 )
 
@@ -26,7 +26,7 @@ const markedWithin = 4 * time.Second
 
 // beginHold marks a pod and denies its deletion. If the write gets no answer, the deletion is denied for a while without a mark, and
 // each retry of the pod's controller repeats the write. Otherwise a pod without a mark goes, because nobody could find its hold.
-func (w *Webhook) beginHold(ctx context.Context, d kube.Deletion, next kube.Replacement, risk pullfirst.Risk) admission.Response {
+func (w *Webhook) beginHold(ctx context.Context, d ruleset.Deletion, next ruleset.Replacement, risk pullfirst.Risk) admission.Response {
 	now := w.Clock.Now().UTC().Truncate(time.Second)
 	mark := v1alpha1.DeletionMark{Revision: next.Revision, Since: now, State: v1alpha1.DeletionQueued, Risk: string(risk)}
 	err := w.keep(ctx, d.Pod, mark, now.Add(next.MaxHold))

@@ -14,10 +14,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 	"sigs.k8s.io/yaml"
 
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/internal/refusal"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/proof"
 	"github.com/pullpace/pace/test/shop"
 )
@@ -144,7 +144,7 @@ func TestAPodIsJudgedByTheImagesThatALaterWebhookGivesIt(t *testing.T) {
 			t.Parallel()
 			w := makeWebhook(t, shop.Namespace(nil))
 			counted := 0
-			w.Admitted = func(kube.Verdict) { counted++ }
+			w.Admitted = func(ruleset.Verdict) { counted++ }
 			pod := newPod(t)
 			pod.Spec.Containers[0].Image = tc.first
 			pod = admit(t, w, pod, false)

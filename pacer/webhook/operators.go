@@ -8,15 +8,16 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
+	"github.com/pullpace/pace/internal/kube/ruleset"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 )
 
 // holdForOperator answers the deletion or eviction of a pod by an operator that some policy names. An operator may retry only after
 // minutes, so it is not denied if the hold ends in a moment, as it does when the node has the images.
 func (w *Webhook) holdForOperator(ctx context.Context, user authenticationv1.UserInfo, pod *corev1.Pod) admission.Response {
-	if kube.OwnerOf(pod).Kind != "StatefulSet" || kube.ByItself(user, pod) {
+	if workload.OwnerOf(pod).Kind != "StatefulSet" || ruleset.ByItself(user, pod) {
 		return admission.Allowed("")
 	}
 	moment, cancel := context.WithTimeout(ctx, chosenWithin)

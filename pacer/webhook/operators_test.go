@@ -13,9 +13,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/test/shop"
 )
 
@@ -47,7 +47,7 @@ func TestWhichRequestsOfAnOperatorAreHeld(t *testing.T) {
 		"a pod that is scaled away":         {func(o *operated) { o.set.Spec.Replicas = new(int32(2)) }, false},
 		"a pod of a rolling StatefulSet":    {func(o *operated) { o.set.Spec.UpdateStrategy.Type = appsv1.RollingUpdateStatefulSetStrategyType }, false},
 		"a kept pod that is no longer Ready": {func(o *operated) {
-			gate.Keep(o.pod, v1alpha1.DeletionMark{Revision: kube.Digest(&o.set.Spec.Template), Since: shop.Start, State: v1alpha1.DeletionFailing}, shop.Start, "")
+			gate.Keep(o.pod, v1alpha1.DeletionMark{Revision: inspect.Digest(&o.set.Spec.Template), Since: shop.Start, State: v1alpha1.DeletionFailing}, shop.Start, "")
 			o.pod.Status.Conditions[0] = corev1.PodCondition{Type: corev1.PodReady, Status: corev1.ConditionFalse, LastTransitionTime: metav1.NewTime(shop.Start)}
 		}, false},
 	} {

@@ -10,11 +10,12 @@ import (
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/intake"
-	"github.com/pullpace/pace/pacer/kube"
 )
 
 // passes knows which new pods start without a gate. It is safe for concurrent use.
@@ -57,7 +58,7 @@ func (p *passes) count(object client.Object, change int) {
 	if pod.Spec.NodeName != "" {
 		add(p.bound, owner, change)
 	}
-	if kube.PullFails(pod) {
+	if inspect.PullFails(pod) {
 		p.siblings.CountFailing(owner, change)
 	}
 	if since := gate.MovingSince(pod); !since.IsZero() {
@@ -88,7 +89,7 @@ func (p *passes) siblingFails(pod *corev1.Pod) bool {
 
 // startFar starts a pod if all PullBudgets that may pay for it stay far from their limits, whatever its workload costs.
 // beat is when the controller last completed a turn.
-func (p *passes) startFar(now, beat time.Time, c kube.Case, needs []intake.Need[string]) bool {
+func (p *passes) startFar(now, beat time.Time, c ruleset.Case, needs []intake.Need[string]) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.starts.Booked(beat.Add(-intake.BookedWithin))

@@ -10,9 +10,10 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/estimate"
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/test/shop"
 )
 
@@ -31,7 +32,7 @@ func makeFar(t *testing.T, headroom int64, objects ...client.Object) *Webhook {
 func answers(t *testing.T, w *Webhook, pods int) map[core.Reason]int {
 	t.Helper()
 	counts := map[core.Reason]int{}
-	w.Admitted = func(v kube.Verdict) {
+	w.Admitted = func(v ruleset.Verdict) {
 		if v.Hold {
 			v.Reason = core.WaitingForBudget
 		}
@@ -112,7 +113,7 @@ func lists(w *Webhook, nodes ...string) {
 		}
 		w.fleet.Node(node)
 	}
-	w.adds.Store(&kube.Additions{})
+	w.adds.Store(&estimate.Additions{})
 }
 
 // TestBooksMakeRoomForMore: 8 units may go, and four pods take them. Ten seconds after these a sign of life shows that

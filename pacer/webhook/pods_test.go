@@ -17,10 +17,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/proof"
 	"github.com/pullpace/pace/test/shop"
 )
@@ -30,7 +30,7 @@ func makeWebhook(t testing.TB, objects ...client.Object) *Webhook {
 	t.Helper()
 	c := shop.Cluster(objects...).Build()
 	w := New(Options{Client: c, Scheme: c.Scheme(), Clock: clocktesting.NewFakePassiveClock(shop.Start), Namespace: v1alpha1.Namespace,
-		Beating: func() bool { return true }, Manifests: func(context.Context, kube.Budgeted) int { return 1 }, Admitted: func(kube.Verdict) {}})
+		Beating: func() bool { return true }, Manifests: func(context.Context, ruleset.Budgeted) int { return 1 }, Admitted: func(ruleset.Verdict) {}})
 	for _, o := range objects {
 		if pod, ok := o.(*corev1.Pod); ok {
 			w.held.count(pod, false)
@@ -46,7 +46,7 @@ func makeWebhook(t testing.TB, objects ...client.Object) *Webhook {
 // rule replaces the rules of the webhook.
 func (w *Webhook) rule(t testing.TB, budget *v1alpha1.PullBudget, policy *v1alpha1.PacePolicy) {
 	t.Helper()
-	rules, err := kube.NewRules([]v1alpha1.PullBudget{*budget}, []v1alpha1.PacePolicy{*policy})
+	rules, err := ruleset.NewRules([]v1alpha1.PullBudget{*budget}, []v1alpha1.PacePolicy{*policy})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -130,8 +130,8 @@ func TestPodsOfStatefulSetsAreLed(t *testing.T) {
 	for _, beating := range []bool{true, false} {
 		a := makeWebhook(t, shop.Namespace(nil))
 		a.Beating = func() bool { return beating }
-		var counted []kube.Verdict
-		a.Admitted = func(v kube.Verdict) { counted = append(counted, v) }
+		var counted []ruleset.Verdict
+		a.Admitted = func(v ruleset.Verdict) { counted = append(counted, v) }
 		pod := admitted(t, a, raw, false)
 		_, gated := pod["spec"].(map[string]any)["schedulingGates"]
 		notes := pod["metadata"].(map[string]any)["annotations"].(map[string]any)
@@ -238,7 +238,7 @@ func TestADryRunOfOurNamespaceProvesTheGate(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			a := makeWebhook(t, own, shop.Namespace(nil))
-			rules, err := kube.NewRules(nil, nil) // no budgets, no policies
+			rules, err := ruleset.NewRules(nil, nil) // no budgets, no policies
 			if err != nil {
 				t.Fatal(err)
 			}

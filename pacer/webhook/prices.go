@@ -9,9 +9,10 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/estimate"
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
-	"github.com/pullpace/pace/pacer/kube"
 )
 
 // Everybody who may create pods may ask for a price, and the API server waits two seconds for an answer. So a price
@@ -25,7 +26,7 @@ var errBusy = errors.New("too many cost estimates are being requested")
 
 // Price returns what it costs to start so many pods of a template. It computes two prices at a time. Further callers
 // wait until ctx ends.
-func (w *Webhook) Price(ctx context.Context, t kube.Template, pods int) (v1alpha1.PodQuote, error) {
+func (w *Webhook) Price(ctx context.Context, t ruleset.Template, pods int) (v1alpha1.PodQuote, error) {
 	if err := w.Ready(nil); err != nil {
 		return v1alpha1.PodQuote{}, err
 	}
@@ -54,8 +55,8 @@ func (w *Webhook) Price(ctx context.Context, t kube.Template, pods int) (v1alpha
 		return v1alpha1.PodQuote{}, err
 	}
 	terms, now := rules.Terms(t), w.Clock.Now()
-	quote := kube.Quote(kube.ToQuote{
-		ToPrice: kube.ToPrice{Namespace: t.Namespace, Template: t.Pods, Replicas: pods, EachNode: t.EachNode, Follow: terms.Follow, Fleet: w.fleet, Rules: rules, Adds: adds},
+	quote := estimate.Quote(estimate.ToQuote{
+		ToPrice: estimate.ToPrice{Namespace: t.Namespace, Template: t.Pods, Replicas: pods, EachNode: t.EachNode, Follow: terms.Follow, Fleet: w.fleet, Rules: rules, Adds: adds},
 		Budgets: budgets.Items, Manifests: func(image core.Image) int { return manifests[image] },
 		Exempt: func(image core.Image) bool { return exempt[image] },
 		Class:  terms.Class, Now: now, Turning: w.Beating(),
@@ -69,7 +70,7 @@ func (w *Webhook) Price(ctx context.Context, t kube.Template, pods int) (v1alpha
 }
 
 // countManifests returns how many manifests each image has, as far as that is known in 200 ms.
-func (w *Webhook) countManifests(ctx context.Context, images []kube.Budgeted) map[core.Image]int {
+func (w *Webhook) countManifests(ctx context.Context, images []ruleset.Budgeted) map[core.Image]int {
 	ctx, cancel := context.WithTimeout(ctx, 200*time.Millisecond)
 	defer cancel()
 	manifests := map[core.Image]int{}
@@ -80,14 +81,14 @@ func (w *Webhook) countManifests(ctx context.Context, images []kube.Budgeted) ma
 }
 
 // additions returns the nodes that autoscalers may add, and the DaemonSets that would run there.
-func (w *Webhook) additions(ctx context.Context) (kube.Additions, error) {
+func (w *Webhook) additions(ctx context.Context) (estimate.Additions, error) {
 	known := w.adds.Load()
 	if known == nil || !known.Autoscaler && len(known.NodePools) == 0 {
-		return kube.Additions{}, nil
+		return estimate.Additions{}, nil
 	}
 	var sets appsv1.DaemonSetList
 	if err := w.Client.List(ctx, &sets, client.UnsafeDisableDeepCopy); err != nil {
-		return kube.Additions{}, fmt.Errorf("listing DaemonSets: %w", err)
+		return estimate.Additions{}, fmt.Errorf("listing DaemonSets: %w", err)
 	}
 	return known.WithDaemonSets(sets.Items), nil
 }

@@ -16,8 +16,9 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
+	"github.com/pullpace/pace/internal/kube/estimate"
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/test/shop"
 )
 
@@ -70,7 +71,7 @@ func TestADryRunIsPriced(t *testing.T) {
 		At: shop.Start, Pods: 2, Nodes: 2, Class: "rollout", Verdict: "hold", Reason: "WaitingForBudget", Needs: v1alpha1.Range{Min: 1, Max: 2},
 		Images: []v1alpha1.QuotedImage{{
 			Image: "docker.io/acme/web:1", Manifests: 1, Account: "docker.io/anonymous", Budget: "hub", Cold: 2,
-			Units: v1alpha1.Range{Min: 1, Max: 2}, Why: kube.WhyPlacement,
+			Units: v1alpha1.Range{Min: 1, Max: 2}, Why: estimate.WhyPlacement,
 		}},
 		Accounts: []v1alpha1.QuotedAccount{{
 			Account: "docker.io/anonymous", Budget: "hub", Needs: v1alpha1.Range{Min: 1, Max: 2}, Free: &free, Limit: 100, Window: &metav1.Duration{Duration: time.Hour},
@@ -124,7 +125,7 @@ func TestPricesAreBounded(t *testing.T) {
 				cancel(errors.New("the time of the answer is up"))
 			}
 			defer cancel(nil)
-			_, err := p.Price(ctx, kube.Template{Namespace: shop.Namespace(nil), Pods: tc.pods}, 1)
+			_, err := p.Price(ctx, ruleset.Template{Namespace: shop.Namespace(nil), Pods: tc.pods}, 1)
 			switch {
 			case tc.want == "" && err != nil:
 				t.Errorf("%v, want a price", err)

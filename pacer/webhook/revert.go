@@ -15,9 +15,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/pullpod"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/kube"
 )
 
 // Reverts reports whether the webhook reverts foreign mutations in the retried release of such an object.
@@ -79,7 +79,7 @@ func (w *Webhook) revert(ctx context.Context, req admission.Request) admission.R
 // stripPrePull undoes what injectors have added to a pre-pull pod, which the policy pacer-prepulls would deny.
 func (w *Webhook) stripPrePull(ctx context.Context, req admission.Request) admission.Response {
 	_, pod := read[corev1.Pod](ctx, w, req)
-	if pod == nil || !kube.PullsFirst(pod) {
+	if pod == nil || !inspect.PullsFirst(pod) {
 		return admission.Allowed("")
 	}
 	stripped := pod.DeepCopy()

@@ -9,13 +9,15 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/ruleset"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/intake"
-	"github.com/pullpace/pace/pacer/kube"
 )
 
 // replacedWithin is how long after a marked pod has gone its replacement may be created.
@@ -24,29 +26,29 @@ const replacedWithin = time.Minute
 // heldRollouts is what admission knows of the deletions in each rollout. It is safe for concurrent use.
 type heldRollouts struct {
 	mu       sync.Mutex
-	marked   kube.Index[kube.Owner, types.UID, bool]
-	kept     kube.Index[rollout, types.UID, bool]
-	rollouts map[types.UID]rollout    // of the marked pods
-	goneAt   map[kube.Owner]time.Time // when a marked pod was last deleted, or lost its mark
+	marked   inspect.Index[workload.Owner, types.UID, bool]
+	kept     inspect.Index[rollout, types.UID, bool]
+	rollouts map[types.UID]rollout        // of the marked pods
+	goneAt   map[workload.Owner]time.Time // when a marked pod was last deleted, or lost its mark
 	quota    pullfirst.Quota[string, rollout]
 }
 
 // rollout is the change of a workload to a revision.
 type rollout struct {
-	owner    kube.Owner
+	owner    workload.Owner
 	revision string
 }
 
-func rolloutOf(next kube.Replacement) rollout {
+func rolloutOf(next ruleset.Replacement) rollout {
 	return rollout{owner: next.Owner, revision: next.Revision}
 }
 
 func newHeldRollouts() *heldRollouts {
 	return &heldRollouts{
-		marked:   kube.Index[kube.Owner, types.UID, bool]{},
-		kept:     kube.Index[rollout, types.UID, bool]{},
+		marked:   inspect.Index[workload.Owner, types.UID, bool]{},
+		kept:     inspect.Index[rollout, types.UID, bool]{},
 		rollouts: map[types.UID]rollout{},
-		goneAt:   map[kube.Owner]time.Time{},
+		goneAt:   map[workload.Owner]time.Time{},
 	}
 }
 
@@ -66,7 +68,7 @@ func (h *heldRollouts) seePod(now time.Time, pod *corev1.Pod, gone bool) {
 	if !marked || mark.Drains() {
 		return
 	}
-	next := rollout{owner: kube.OwnerOf(pod), revision: mark.Revision}
+	next := rollout{owner: workload.OwnerOf(pod), revision: mark.Revision}
 	if gone {
 		h.noteGone(now, next.owner)
 	} else {
@@ -79,8 +81,8 @@ func (h *heldRollouts) seePod(now time.Time, pod *corev1.Pod, gone bool) {
 	}
 }
 
-func (h *heldRollouts) noteGone(now time.Time, owner kube.Owner) {
-	maps.DeleteFunc(h.goneAt, func(_ kube.Owner, at time.Time) bool { return now.Sub(at) >= replacedWithin })
+func (h *heldRollouts) noteGone(now time.Time, owner workload.Owner) {
+	maps.DeleteFunc(h.goneAt, func(_ workload.Owner, at time.Time) bool { return now.Sub(at) >= replacedWithin })
 	h.goneAt[owner] = now
 }
 
@@ -116,14 +118,14 @@ func accountOf(b *v1alpha1.PullBudget, status *v1alpha1.AccountStatus) pullfirst
 }
 
 // holds reports whether a deletion of a rollout is held.
-func (h *heldRollouts) holds(next kube.Replacement) bool {
+func (h *heldRollouts) holds(next ruleset.Replacement) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	return len(h.kept[rolloutOf(next)]) > 0
 }
 
 // heldLately reports whether a new pod of a workload may replace one whose deletion was held.
-func (h *heldRollouts) heldLately(now time.Time, owner kube.Owner) bool {
+func (h *heldRollouts) heldLately(now time.Time, owner workload.Owner) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	goneAt, gone := h.goneAt[owner]
@@ -131,7 +133,7 @@ func (h *heldRollouts) heldLately(now time.Time, owner kube.Owner) bool {
 }
 
 // covers reports whether the quota covers a replacement. beat is when the controller last completed a turn.
-func (h *heldRollouts) covers(now, beat time.Time, next kube.Replacement, needs []intake.Need[string]) bool {
+func (h *heldRollouts) covers(now, beat time.Time, next ruleset.Replacement, needs []intake.Need[string]) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.quota.Booked(beat.Add(-intake.BookedWithin))

@@ -8,9 +8,11 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/ruleset"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/refusal"
 	"github.com/pullpace/pace/pacer/core"
-	"github.com/pullpace/pace/pacer/kube"
 )
 
 // trialLasts is how long a trial pod has the gate at most, and how long a replica waits for its outcome before it gates
@@ -61,20 +63,20 @@ func (s *suspensions) has(namespace string) bool {
 // apply returns the verdict for a pod that would get the gate, given the suspension of its namespace. Now and then one
 // pod of a Deployment still gets the gate as a trial. The controller releases it at once, which ends the suspension. If
 // that release is rejected too, the failsafe replaces the pod.
-func (s *suspensions) apply(now time.Time, pod *corev1.Pod, verdict kube.Verdict, dryRun bool, earlier earlierAnswer) kube.Verdict {
+func (s *suspensions) apply(now time.Time, pod *corev1.Pod, verdict ruleset.Verdict, dryRun bool, earlier earlierAnswer) ruleset.Verdict {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	suspension, found := s.lookUp(pod.Namespace)
-	if !found || !verdict.Hold && !verdict.Lead || kube.OnlyPulls(pod) {
+	if !found || !verdict.Hold && !verdict.Lead || inspect.OnlyPulls(pod) {
 		return verdict
 	}
 	maps.DeleteFunc(s.triedAt, func(_ string, at time.Time) bool { return now.Sub(at) >= trialLasts })
 	_, tried := s.triedAt[pod.Namespace]
 	anotherIsTried := tried && earlier != gated
 	isDue := !suspension.TrialAt.IsZero() && !now.Before(suspension.TrialAt)
-	if !isDue || anotherIsTried || dryRun || kube.OwnerOf(pod).Kind != "Deployment" {
-		return kube.Verdict{Reason: core.HoldsSuspended}
+	if !isDue || anotherIsTried || dryRun || workload.OwnerOf(pod).Kind != "Deployment" {
+		return ruleset.Verdict{Reason: core.HoldsSuspended}
 	}
 	s.triedAt[pod.Namespace] = now
-	return kube.Verdict{Reason: core.HoldsSuspended, Lead: true, MaxHold: trialLasts}
+	return ruleset.Verdict{Reason: core.HoldsSuspended, Lead: true, MaxHold: trialLasts}
 }

@@ -6,10 +6,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/test/shop"
 )
 
@@ -29,21 +29,21 @@ func TestASystemPodIsKeptOnlyWithEveryOptIn(t *testing.T) {
 		"kube-system, not annotated": {namespace: "kube-system", permitted: true},
 		"Pace's own namespace":       {namespace: v1alpha1.Namespace, annotation: "Always", permitted: true},
 	} {
-		workload, user := client.Object(shop.DaemonSet()), daemonSetController
+		object, user := client.Object(shop.DaemonSet()), daemonSetController
 		if tc.stateful {
-			workload, user = shop.StatefulSet(), statefulSetController
+			object, user = shop.StatefulSet(), statefulSetController
 		}
-		workload.SetNamespace(tc.namespace)
-		workload.SetAnnotations(map[string]string{v1alpha1.AnnotationPullFirst: tc.annotation})
-		template, _ := kube.TemplateOf(workload)
+		object.SetNamespace(tc.namespace)
+		object.SetAnnotations(map[string]string{v1alpha1.AnnotationPullFirst: tc.annotation})
+		template, _ := workload.TemplateOf(object)
 		template.Spec.PriorityClassName = "system-node-critical"
-		pod := shop.OutdatedPod(workload, 0, "a")
+		pod := shop.OutdatedPod(object, 0, "a")
 		pod.Namespace = tc.namespace
 		pod.Spec.PriorityClassName = template.Spec.PriorityClassName
 		namespace := shop.Namespace(nil)
 		namespace.Name = tc.namespace
 
-		d := makeDeletingIn(t, interceptor.Funcs{}, workload, pod, namespace)
+		d := makeDeletingIn(t, interceptor.Funcs{}, object, pod, namespace)
 		d.webhook.rule(t, shop.Budget(100), shop.PullFirstPolicy(v1alpha1.PullFirstAlways))
 		d.webhook.rules.Store(d.webhook.rules.Load().Installed(pullfirst.Installation{KubeSystem: tc.permitted}))
 		if allowed := d.ask(user, pod).Allowed; allowed == tc.held || gate.Kept(d.stored(pod)) != tc.held {

@@ -15,12 +15,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
+	"github.com/pullpace/pace/internal/kube/estimate"
+	"github.com/pullpace/pace/internal/kube/ruleset"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/packed"
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/quota"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/wording"
 )
 
@@ -58,7 +60,7 @@ func (w *Webhook) warn(ctx context.Context, req admission.Request) admission.Res
 		log.FromContext(ctx).V(1).Info("not warned", "workload", next.Owner.String(), "cause", err.Error())
 		return admission.Allowed("")
 	}
-	workload := kube.KindOf(req.Kind.Kind).Short + "/" + req.Name
+	workload := workload.KindOf(req.Kind.Kind).Short + "/" + req.Name
 	texts := warnings(workload, quote)
 	if rollsOut && len(texts) > 0 && w.pullsFirst(ctx, object) {
 		texts = pullFirstWarnings(workload, quote)
@@ -71,13 +73,13 @@ func (w *Webhook) warn(ctx context.Context, req admission.Request) admission.Res
 
 // addServiceAccountSecrets adds to a template the pull secrets that the newest pod of its workload got from the
 // ServiceAccount. They decide which rate limit counts.
-func (w *Webhook) addServiceAccountSecrets(ctx context.Context, t kube.Template) {
+func (w *Webhook) addServiceAccountSecrets(ctx context.Context, t ruleset.Template) {
 	if len(t.Pods.Spec.ImagePullSecrets) > 0 {
 		return
 	}
 	var newest *corev1.Pod
 	err := packed.Each(ctx, w.Client, func(pod *corev1.Pod) {
-		if kube.OwnerOf(pod) == t.Owner && (newest == nil || pod.CreationTimestamp.After(newest.CreationTimestamp.Time)) {
+		if workload.OwnerOf(pod) == t.Owner && (newest == nil || pod.CreationTimestamp.After(newest.CreationTimestamp.Time)) {
 			newest = pod
 		}
 	}, client.InNamespace(t.Owner.Namespace))
@@ -85,7 +87,7 @@ func (w *Webhook) addServiceAccountSecrets(ctx context.Context, t kube.Template)
 		log.FromContext(ctx).Error(err, "pods not listed, so the template is priced as it is written")
 	}
 	if newest != nil {
-		t.Pods.Spec.ImagePullSecrets = kube.ServiceAccountSecrets(&t.Pods.Spec, newest)
+		t.Pods.Spec.ImagePullSecrets = ruleset.ServiceAccountSecrets(&t.Pods.Spec, newest)
 	}
 }
 
@@ -93,25 +95,25 @@ func (w *Webhook) addServiceAccountSecrets(ctx context.Context, t kube.Template)
 // was given. Pods that start sooner would be refused, which does not help Helm either.
 func helmGivesUp(q v1alpha1.PodQuote) []string {
 	wait := q.Finish.To.Sub(q.At)
-	if q.NotHeld != "" || q.Verdict != v1alpha1.QuoteHold || wait <= kube.HelmWait {
+	if q.NotHeld != "" || q.Verdict != v1alpha1.QuoteHold || wait <= estimate.HelmWait {
 		return nil
 	}
-	return []string{"pace: Helm waits 5 minutes by default, and with --rollback-on-failure (--atomic) it then rolls back. Set --timeout " + kube.HelmTimeout(wait) + "."}
+	return []string{"pace: Helm waits 5 minutes by default, and with --rollback-on-failure (--atomic) it then rolls back. Set --timeout " + estimate.HelmTimeout(wait) + "."}
 }
 
 // readTemplate returns a written workload, its pod template, and how many pods it wants. It returns 0 pods for
 // kinds that get no warnings, and if there is no object.
-func (w *Webhook) readTemplate(req admission.Request, raw runtime.RawExtension) (object client.Object, t kube.Template, pods int, err error) {
-	kind := kube.KindOf(req.Kind.Kind)
+func (w *Webhook) readTemplate(req admission.Request, raw runtime.RawExtension) (object client.Object, t ruleset.Template, pods int, err error) {
+	kind := workload.KindOf(req.Kind.Kind)
 	if warned := kind.Serves || kind.EachNode; len(raw.Raw) == 0 || !warned {
 		return nil, t, 0, nil
 	}
 	object = kind.Object.DeepCopyObject().(client.Object)
 	err = w.decoder.DecodeRaw(raw, object)
 	object.SetNamespace(req.Namespace)
-	t.Owner, t.EachNode = kube.Owner{Kind: kind.Name, Namespace: req.Namespace, Name: req.Name}, kind.EachNode
+	t.Owner, t.EachNode = workload.Owner{Kind: kind.Name, Namespace: req.Namespace, Name: req.Name}, kind.EachNode
 	t.Deployment, _ = object.(*appsv1.Deployment)
-	t.Pods, pods = kube.TemplateOf(object)
+	t.Pods, pods = workload.TemplateOf(object)
 	return object, t, pods, err
 }
 

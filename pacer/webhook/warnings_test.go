@@ -15,8 +15,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/test/shop"
 )
 
@@ -105,7 +105,7 @@ func TestWarningsOfAWrite(t *testing.T) {
 
 // withoutImages makes the registry have no image.
 func withoutImages(w *Webhook) {
-	w.Manifests = func(context.Context, kube.Budgeted) int { return v1alpha1.NoImage }
+	w.Manifests = func(context.Context, ruleset.Budgeted) int { return v1alpha1.NoImage }
 }
 
 // warned returns the warnings for whoever writes next over old.

@@ -14,11 +14,13 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/pullpace/pace/internal/kube/estimate"
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/internal/packed"
 	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 )
 
 // NeedLeaderElection returns false: every replica answers admission requests.
@@ -26,17 +28,17 @@ func (w *Webhook) NeedLeaderElection() bool { return false }
 
 // Start keeps what the webhook knows up to date until ctx ends. It implements manager.Runnable.
 func (w *Webhook) Start(ctx context.Context) error {
-	seen, stop, err := kube.Watch(ctx, w.Cache, func(_ int, before, after client.Object) { w.see(ctx, before, after) },
+	seen, stop, err := inspect.Watch(ctx, w.Cache, func(_ int, before, after client.Object) { w.see(ctx, before, after) },
 		&v1alpha1.PullBudget{}, &v1alpha1.PacePolicy{}, &corev1.Node{}, &corev1.Pod{})
 	if err != nil {
 		return err
 	}
 	defer stop()
 	w.seen.Store(toolscache.WaitForCacheSync(ctx.Done(), seen))
-	return kube.Repeat(ctx, 30*time.Second, "rules or what autoscalers add not read", func(ctx context.Context) error {
+	return inspect.Repeat(ctx, 30*time.Second, "rules or what autoscalers add not read", func(ctx context.Context) error {
 		errDiscovery := w.readDiscovery(ctx)
 		errRules := w.ReadRules(ctx) // without any PullBudget or PacePolicy no change would have it read them
-		adds, err := kube.ReadAdditions(ctx, w.Live)
+		adds, err := estimate.ReadAdditions(ctx, w.Live)
 		if err == nil {
 			w.adds.Store(&adds)
 		}
@@ -54,14 +56,14 @@ func (w *Webhook) see(ctx context.Context, before, after client.Object) {
 		} else {
 			w.fleet.Node(o)
 		}
-		if last, known := before.(*corev1.Node); gone || known && kube.Draining(last) && !kube.Draining(o) {
+		if last, known := before.(*corev1.Node); gone || known && inspect.Draining(last) && !inspect.Draining(o) {
 			w.drains.end(o.Name)
 		}
 	case *corev1.Pod:
 		if pod, exists := packed.RefOf(after); exists {
 			w.fleet.PackedPod(pod)
 		} else {
-			w.fleet.PodGone(kube.PodID(o))
+			w.fleet.PodGone(inspect.PodID(o))
 		}
 		w.held.count(o, gone)
 		w.rollouts.seePod(w.Clock.Now(), o, gone)
@@ -73,7 +75,7 @@ func (w *Webhook) see(ctx context.Context, before, after client.Object) {
 			w.passes.seeBudget(budget, gone)
 			w.rollouts.seeBudget(budget, gone)
 		}
-		if gone || before == nil || before.GetGeneration() != after.GetGeneration() || kube.SelectsOtherPods(before, after) {
+		if gone || before == nil || before.GetGeneration() != after.GetGeneration() || ruleset.SelectsOtherPods(before, after) {
 			if err := w.ReadRules(ctx); err != nil && ctx.Err() == nil {
 				log.FromContext(ctx).Error(err, "rules not read")
 			}
@@ -90,14 +92,14 @@ func (w *Webhook) ReadRules(ctx context.Context) error {
 	if err := errors.Join(w.Client.List(ctx, &budgets), w.Client.List(ctx, &policies)); err != nil {
 		return fmt.Errorf("listing PullBudgets and PacePolicies: %w", err)
 	}
-	rules, err := kube.NewRules(budgets.Items, policies.Items)
+	rules, err := ruleset.NewRules(budgets.Items, policies.Items)
 	if err != nil {
 		log.FromContext(ctx).Info("some rules cannot be used", "cause", err.Error())
 	}
 	installation := pullfirst.Installation{KubeSystem: w.PullFirstKubeSystem, WithoutPacing: w.WithoutPacing}
-	var expecting *kube.Rules
-	if expected := kube.Expected(budgets.Items); len(expected) > 0 {
-		expecting, _ = kube.NewRules(append(budgets.Items, expected...), policies.Items) // the same errors as above
+	var expecting *ruleset.Rules
+	if expected := ruleset.Expected(budgets.Items); len(expected) > 0 {
+		expecting, _ = ruleset.NewRules(append(budgets.Items, expected...), policies.Items) // the same errors as above
 		expecting = expecting.Installed(installation)
 	}
 	w.expecting.Store(expecting)
@@ -119,7 +121,7 @@ func (w *Webhook) readDiscovery(ctx context.Context) error {
 
 // rulesForPods returns the rules that will apply when the controller sees a new pod. So the very first pods from Docker Hub get the
 // gate, and ask for no node that could not pull.
-func (w *Webhook) rulesForPods() *kube.Rules {
+func (w *Webhook) rulesForPods() *ruleset.Rules {
 	if expecting := w.expecting.Load(); expecting != nil && w.discovers.Load() {
 		return expecting
 	}
@@ -130,7 +132,7 @@ func (w *Webhook) rulesForPods() *kube.Rules {
 // would cost more with every held pod. It is safe for concurrent use.
 type heldCount struct {
 	mu   sync.RWMutex
-	pods kube.Index[string, types.UID, bool]
+	pods inspect.Index[string, types.UID, bool]
 }
 
 func (h *heldCount) in(namespace string) int {

@@ -12,14 +12,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/test/shop"
 )
 
 func TestWhatIsHeldIsCounted(t *testing.T) {
 	t.Parallel()
-	held := &heldCount{pods: kube.Index[string, types.UID, bool]{}}
+	held := &heldCount{pods: inspect.Index[string, types.UID, bool]{}}
 	elsewhere := func(p *corev1.Pod) { p.Namespace = "other" }
 	released := func(p *corev1.Pod) { gate.Release(p, gate.Letting{}) }
 	steps := []struct {

@@ -27,10 +27,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/recorder"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
+	"github.com/pullpace/pace/internal/kube/estimate"
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
-	"github.com/pullpace/pace/pacer/kube"
 )
 
 // Options are what the webhook needs from the program that it runs in.
@@ -53,13 +55,13 @@ type Options struct {
 	Refusals func() string
 	// Manifests returns how many manifests an image has. v1alpha1.NoImage: the registry does not have it. 0: not
 	// known in time.
-	Manifests func(context.Context, kube.Budgeted) int
+	Manifests func(context.Context, ruleset.Budgeted) int
 	// Exempt reports whether an image that Manifests has looked at is exempt from the rate limit. It may be nil.
-	Exempt func(kube.Budgeted) bool
+	Exempt func(ruleset.Budgeted) bool
 	// MayDiscover reports whether the controller may create PullBudgets. If it is nil, it may not.
 	MayDiscover func(context.Context) (bool, error)
 	// Admitted is called for each new pod.
-	Admitted func(kube.Verdict)
+	Admitted func(ruleset.Verdict)
 
 	// Writer marks the pods whose deletion is held. If it is nil, no deletion is held, and the fields below are not used.
 	Writer client.Writer
@@ -71,7 +73,7 @@ type Options struct {
 	// WithoutPacing limits every policy to pulling first. Jobs cannot be read then.
 	WithoutPacing bool
 	// Probe returns what the registry of an image answers now, if that puts a pull at risk. download is false if the node has the image.
-	Probe func(ctx context.Context, image kube.Budgeted, download bool) pullfirst.Risk
+	Probe func(ctx context.Context, image ruleset.Budgeted, download bool) pullfirst.Risk
 	// DeletionJudged is called for each deletion that is denied, or that Enforce mode would deny.
 	DeletionJudged func(mode v1alpha1.Mode, risk string)
 }
@@ -81,7 +83,7 @@ type Webhook struct {
 	Options
 	decoder admission.Decoder
 	// rules are the PullBudgets and PacePolicies. Nil: not read yet. reading lets one goroutine read them at a time.
-	rules    atomic.Pointer[kube.Rules]
+	rules    atomic.Pointer[ruleset.Rules]
 	reading  sync.Mutex
 	held     heldCount
 	passes   *passes
@@ -89,15 +91,15 @@ type Webhook struct {
 	drains   *heldDrains
 	failing  *failingRollouts
 	unmarked *unmarkedPods
-	fleet    *kube.Fleet
-	adds     atomic.Pointer[kube.Additions] // the nodes that autoscalers may add; nil: not known
-	seen     atomic.Bool                    // held and fleet have all pods and nodes
-	prices   chan struct{}                  // has one element for each price that is being computed
+	fleet    *estimate.Fleet
+	adds     atomic.Pointer[estimate.Additions] // the nodes that autoscalers may add; nil: not known
+	seen     atomic.Bool                        // held and fleet have all pods and nodes
+	prices   chan struct{}                      // has one element for each price that is being computed
 
 	suspensions *suspensions
 
-	// expecting are the rules with the PullBudgets of [kube.Expected]. Nil: none is expected.
-	expecting atomic.Pointer[kube.Rules]
+	// expecting are the rules with the PullBudgets of [ruleset.Expected]. Nil: none is expected.
+	expecting atomic.Pointer[ruleset.Rules]
 	discovers atomic.Bool // the last answer of MayDiscover
 
 	risks         recent[pullfirst.Risk] // of the rollouts of Deployments, whose pods are all kept or all deleted
@@ -109,13 +111,13 @@ func New(o Options) *Webhook {
 	return &Webhook{
 		Options:     o,
 		decoder:     admission.NewDecoder(o.Scheme),
-		held:        heldCount{pods: kube.Index[string, types.UID, bool]{}},
+		held:        heldCount{pods: inspect.Index[string, types.UID, bool]{}},
 		passes:      newPasses(),
 		rollouts:    newHeldRollouts(),
 		drains:      newHeldDrains(),
-		failing:     &failingRollouts{pods: kube.Index[string, types.UID, failingPod]{}},
+		failing:     &failingRollouts{pods: inspect.Index[string, types.UID, failingPod]{}},
 		unmarked:    &unmarkedPods{since: map[types.UID]time.Time{}},
-		fleet:       kube.NewFleet(),
+		fleet:       estimate.NewFleet(),
 		prices:      make(chan struct{}, 2),
 		suspensions: &suspensions{read: o.Refusals, triedAt: map[string]time.Time{}},
 	}
@@ -146,7 +148,7 @@ func (w *Webhook) Ready(*http.Request) error {
 }
 
 // Fleet returns the nodes and their pods. It is complete once the webhook is ready.
-func (w *Webhook) Fleet() *kube.Fleet { return w.fleet }
+func (w *Webhook) Fleet() *estimate.Fleet { return w.fleet }
 
 // Autoscaler reports whether the cluster has a cluster-autoscaler. It is false until that is known.
 func (w *Webhook) Autoscaler() bool {

@@ -13,10 +13,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
+	"github.com/pullpace/pace/internal/kube/ruleset"
+	"github.com/pullpace/pace/internal/kube/tracking"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 )
 
 // deployment makes a Deployment keep its old pods while new ones may wait. It does so in the write that changes the
@@ -55,7 +57,7 @@ func (w *Webhook) guard(ctx context.Context, old, next *appsv1.Deployment) (warn
 		warnings = append(warnings, fmt.Sprintf("pace: This manifest of deploy/%s was saved while its pods were held. Pace restored its original strategy and deadline. Remove the annotation %s from the file.", next.Name, v1alpha1.AnnotationSaved))
 	}
 	strategy, deadline := saved.Strategy(), saved.Deadline
-	if old == nil || !kube.SameTemplate(old, &next.Spec.Template) {
+	if old == nil || !workload.SameTemplate(old, &next.Spec.Template) {
 		verdict := w.judgeRollout(ctx, next)
 		if verdict.Reason == core.Recreate && !w.pullsFirst(ctx, next) {
 			warnings = append(warnings, fmt.Sprintf("pace: deploy/%s has strategy Recreate, which deletes all pods first. Pace therefore never holds the new pods, and the registry may throttle their pulls.", next.Name))
@@ -77,15 +79,15 @@ func (w *Webhook) guard(ctx context.Context, old, next *appsv1.Deployment) (warn
 }
 
 // judgeRollout decides whether the new pods of a Deployment would wait.
-func (w *Webhook) judgeRollout(ctx context.Context, d *appsv1.Deployment) kube.Verdict {
+func (w *Webhook) judgeRollout(ctx context.Context, d *appsv1.Deployment) ruleset.Verdict {
 	rules, ns := w.rules.Load(), w.namespace(ctx, d.Namespace)
 	if rules == nil || ns == nil {
-		return kube.Verdict{Reason: core.NotOptedIn}
+		return ruleset.Verdict{Reason: core.NotOptedIn}
 	}
-	c := kube.DeploymentCase(d, ns)
+	c := ruleset.DeploymentCase(d, ns)
 	verdict := rules.Judge(c)
 	if w.Beat != nil && rules.MayPass(c, verdict) && w.passes.allows(c.PodsToStart(), rules.Needs(&c.Pod.Spec, ns.Labels)) {
-		return kube.Verdict{Reason: core.Budget}
+		return ruleset.Verdict{Reason: core.Budget}
 	}
 	return verdict
 }
@@ -106,12 +108,12 @@ func pauseEnd(old, next *appsv1.Deployment) time.Time {
 
 // keepsOldPods reports whether the rollout to a new template must keep its old pods. A rollback is never paused, even if its images
 // are gone: it would lose its place at the head of the queue.
-func (w *Webhook) keepsOldPods(ctx context.Context, d *appsv1.Deployment, verdict kube.Verdict) bool {
+func (w *Webhook) keepsOldPods(ctx context.Context, d *appsv1.Deployment, verdict ruleset.Verdict) bool {
 	var sets appsv1.ReplicaSetList
 	if d.UID == "" || !tryList(ctx, w.Client, &sets, client.InNamespace(d.Namespace), client.UnsafeDisableDeepCopy) {
 		return true
 	}
-	return kube.KeepsOldPods(d, sets.Items, func() bool { return !verdict.Pause && w.fleet.ImagesGone(&d.Spec.Template.Spec) })
+	return tracking.KeepsOldPods(d, sets.Items, func() bool { return !verdict.Pause && w.fleet.ImagesGone(&d.Spec.Template.Spec) })
 }
 
 // job keeps the time that Pace added to the deadline of a Job when somebody else writes the Job. It does not hold a

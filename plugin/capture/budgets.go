@@ -8,9 +8,9 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/pullpace/pace/internal/declare"
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/registries"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/internal/draft"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate/scenario"
@@ -19,7 +19,7 @@ import (
 // budgetsOf returns the valid PullBudgets of a registry, those for all pods first. The first stands for all pulls.
 func (s *capture) budgetsOf(host string) []v1alpha1.PullBudget {
 	valid := view.Where(s.Budgets, func(b v1alpha1.PullBudget) bool {
-		return kube.Host(b.Spec.Registry) == host && len(b.Spec.Validate()) == 0
+		return inspect.Host(b.Spec.Registry) == host && len(b.Spec.Validate()) == 0
 	})
 	forAllPods := func(b v1alpha1.PullBudget) bool { return b.Spec.Match == nil }
 	first := view.Where(valid, forAllPods)

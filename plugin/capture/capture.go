@@ -19,9 +19,11 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/ruleset"
+	kubeworkload "github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/internal/draft"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate/scenario"
@@ -51,20 +53,20 @@ type Cluster struct {
 type capture struct {
 	Cluster
 	names             Names
-	secretHosts       map[kube.Owner][]string // the registries of the pull secrets in manifests
-	rules             *kube.Rules
+	secretHosts       map[kubeworkload.Owner][]string // the registries of the pull secrets in manifests
+	rules             *ruleset.Rules
 	pools             []*pool // pools of the nodes that ordinary pods may use
 	nodes             map[string]*pool
 	unusableNodes     []*corev1.Node // they have taints or are cordoned
 	addresses         map[string]int // how many public addresses each egress has, by its name in the file
 	images            map[core.Image]*image
-	workloads         map[kube.Owner]*workload
-	objects           map[kube.Owner]metav1.Object // of workloads, and those that their pods name
-	namesakes         map[kube.Owner]int           // how many further workloads have come from objects of one name
+	workloads         map[kubeworkload.Owner]*workload
+	objects           map[kubeworkload.Owner]metav1.Object // of workloads, and those that their pods name
+	namesakes         map[kubeworkload.Owner]int           // how many further workloads have come from objects of one name
 	disruptionBudgets map[podLabel][]disruptionBudget
-	pending           sets.Set[kube.Owner] // the owners of pods without a node
-	suspended         []string             // workloads that start no pods until they are resumed
-	rescheduled       []string             // CronJobs that would never be due
+	pending           sets.Set[kubeworkload.Owner] // the owners of pods without a node
+	suspended         []string                     // workloads that start no pods until they are resumed
+	rescheduled       []string                     // CronJobs that would never be due
 	assumptions       []scenario.Assumption
 	plan              Plan
 	timeline          []draft.Event
@@ -79,11 +81,11 @@ type image struct {
 func newCapture(c Cluster, names Names) *capture {
 	s := &capture{
 		Cluster: c, names: names, nodes: map[string]*pool{}, addresses: map[string]int{}, images: map[core.Image]*image{},
-		workloads: map[kube.Owner]*workload{}, objects: map[kube.Owner]metav1.Object{}, namesakes: map[kube.Owner]int{},
-		disruptionBudgets: map[podLabel][]disruptionBudget{}, pending: sets.New[kube.Owner](),
+		workloads: map[kubeworkload.Owner]*workload{}, objects: map[kubeworkload.Owner]metav1.Object{}, namesakes: map[kubeworkload.Owner]int{},
+		disruptionBudgets: map[podLabel][]disruptionBudget{}, pending: sets.New[kubeworkload.Owner](),
 	}
 	// Invalid budgets and policies are skipped, as the controller does.
-	s.rules, _ = kube.NewRules(c.Budgets, c.Policies)
+	s.rules, _ = ruleset.NewRules(c.Budgets, c.Policies)
 	s.readNodes()
 	return s
 }
@@ -125,14 +127,14 @@ func read(c Cluster, names Names) *capture {
 	s.readCronJobs()
 	s.suspendJobs()
 	for _, a := range s.Autoscalers {
-		if w := s.workloads[kube.Owner{Kind: a.Spec.ScaleTargetRef.Kind, Namespace: a.Namespace, Name: a.Spec.ScaleTargetRef.Name}]; w != nil {
+		if w := s.workloads[kubeworkload.Owner{Kind: a.Spec.ScaleTargetRef.Kind, Namespace: a.Namespace, Name: a.Spec.ScaleTargetRef.Name}]; w != nil {
 			w.ceiling = max(w.ceiling, int(a.Spec.MaxReplicas))
 		}
 	}
 	for i := range s.Nodes {
 		for _, listed := range s.Nodes[i].Status.Images {
 			for _, ref := range listed.Names {
-				if name, _, ok := kube.NormalImage(ref); ok && s.images[name] != nil {
+				if name, _, ok := inspect.NormalImage(ref); ok && s.images[name] != nil {
 					s.images[name].size = max(s.images[name].size, listed.SizeBytes)
 				}
 			}
@@ -143,7 +145,7 @@ func read(c Cluster, names Names) *capture {
 
 // hosts returns the registries of all images and budgets, sorted by their names in the file.
 func (s *capture) hosts() []string {
-	seen := sets.New(view.Each(s.Budgets, func(b v1alpha1.PullBudget) string { return kube.Host(b.Spec.Registry) })...)
+	seen := sets.New(view.Each(s.Budgets, func(b v1alpha1.PullBudget) string { return inspect.Host(b.Spec.Registry) })...)
 	for _, i := range s.images {
 		seen.Insert(i.host)
 	}

@@ -10,7 +10,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 
-	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/internal/kube/inspect"
+	kubeworkload "github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/plugin/internal/draft"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate/scenario"
@@ -45,7 +46,7 @@ func (s *capture) grow() error {
 		if w.batch {
 			replicas = s.batchSize(w)
 		}
-		if replicas == 0 && (w.owner.Kind == deploymentKind || w.owner.Kind == kube.RolloutKind) {
+		if replicas == 0 && (w.owner.Kind == deploymentKind || w.owner.Kind == kubeworkload.RolloutKind) {
 			replicas = divideUp(w.replicas*to, from)
 		}
 		if most, why := s.mostReplicas(w); replicas > max(most, w.replicas) {
@@ -115,7 +116,7 @@ func (s *capture) mostReplicas(w *workload) (most int, why string) {
 
 // isOncePer reports whether a required anti-affinity or a host port keeps any two pods of the workload apart.
 func (w *workload) isOncePer(topologyKey string) bool {
-	for _, r := range kube.SpreadRules(w.sample) {
+	for _, r := range inspect.SpreadRules(w.sample) {
 		if r.TopologyKey == topologyKey && r.Required && r.OwnPods && r.MaxSkew == 0 {
 			return true
 		}
@@ -130,7 +131,7 @@ func (s *capture) hasSingleWriter(w *workload) bool {
 		if v.PersistentVolumeClaim == nil {
 			return false
 		}
-		claim := objectOf[corev1.PersistentVolumeClaim](s, kube.Owner{Kind: claimKind, Namespace: w.owner.Namespace, Name: v.PersistentVolumeClaim.ClaimName})
+		claim := objectOf[corev1.PersistentVolumeClaim](s, kubeworkload.Owner{Kind: claimKind, Namespace: w.owner.Namespace, Name: v.PersistentVolumeClaim.ClaimName})
 		if claim == nil {
 			return w.replicas == 1 && w.maximum+w.ceiling == 0
 		}

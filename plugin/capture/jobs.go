@@ -7,7 +7,7 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 	"k8s.io/utils/ptr"
 
-	"github.com/pullpace/pace/pacer/kube"
+	kubeworkload "github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/plugin/internal/draft"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate/scenario"
@@ -47,7 +47,7 @@ func (s *capture) startBatches() {
 func isSuspended(job *batchv1.CronJob) bool { return ptr.Deref(job.Spec.Suspend, false) }
 
 // isSuspendedJob reports whether an owner is a Job that starts no pods until it is resumed, or a CronJob that makes such Jobs.
-func (s *capture) isSuspendedJob(owner kube.Owner) bool {
+func (s *capture) isSuspendedJob(owner kubeworkload.Owner) bool {
 	switch o := s.objects[owner].(type) {
 	case *batchv1.Job:
 		return ptr.Deref(o.Spec.Suspend, false)
@@ -71,20 +71,20 @@ func (s *capture) suspendJobs() {
 func (s *capture) readCronJobs() {
 	for i := range s.CronJobs {
 		job := &s.CronJobs[i]
-		owner := kube.Owner{Kind: cronJobKind, Namespace: job.Namespace, Name: job.Name}
+		owner := kubeworkload.Owner{Kind: cronJobKind, Namespace: job.Namespace, Name: job.Name}
 		if isSuspended(job) {
 			s.suspended = append(s.suspended, s.names.called("workload", fullName(owner)))
 			continue
 		}
-		template, pods := kube.TemplateOf(&batchv1.Job{Spec: job.Spec.JobTemplate.Spec})
+		template, pods := kubeworkload.TemplateOf(&batchv1.Job{Spec: job.Spec.JobTemplate.Spec})
 		s.addTemplate(owner, template, pods)
 	}
 }
 
 // belongsToCronJob reports whether a CronJob of the scenario stands for a Job. It names its Jobs after itself and a minute.
-func (s *capture) belongsToCronJob(job kube.Owner) bool {
+func (s *capture) belongsToCronJob(job kubeworkload.Owner) bool {
 	name, found := strings.CutSuffix(strings.TrimRight(job.Name, "0123456789"), "-")
-	cronJob := objectOf[batchv1.CronJob](s, kube.Owner{Kind: cronJobKind, Namespace: job.Namespace, Name: name})
+	cronJob := objectOf[batchv1.CronJob](s, kubeworkload.Owner{Kind: cronJobKind, Namespace: job.Namespace, Name: name})
 	return job.Kind == jobKind && found && cronJob != nil && !isSuspended(cronJob)
 }
 

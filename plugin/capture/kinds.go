@@ -9,7 +9,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/utils/ptr"
 
-	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/internal/kube/inspect"
+	kubeworkload "github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/plugin/internal/draft"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate/scenario"
@@ -34,8 +35,8 @@ func (s *capture) readObjects() {
 	index(s, cronJobKind, s.CronJobs)
 	index(s, claimKind, s.Claims)
 	for i := range s.Rollouts {
-		if r, err := kube.ReadRollout(&s.Rollouts[i]); err == nil {
-			s.objects[kube.Owner{Kind: kube.RolloutKind, Namespace: r.Namespace, Name: r.Name}] = r.Typed
+		if r, err := kubeworkload.ReadRollout(&s.Rollouts[i]); err == nil {
+			s.objects[kubeworkload.Owner{Kind: kubeworkload.RolloutKind, Namespace: r.Namespace, Name: r.Name}] = r.Typed
 		}
 	}
 	for i := range s.DisruptionBudgets {
@@ -52,12 +53,12 @@ type object[T any] interface {
 func index[T any, P object[T]](s *capture, kind string, list []T) {
 	for i := range list {
 		o := P(&list[i])
-		s.objects[kube.Owner{Kind: kind, Namespace: o.GetNamespace(), Name: o.GetName()}] = o
+		s.objects[kubeworkload.Owner{Kind: kind, Namespace: o.GetNamespace(), Name: o.GetName()}] = o
 	}
 }
 
 // objectOf returns the object with a kind and a name, or nil.
-func objectOf[T any, P object[T]](s *capture, key kube.Owner) *T {
+func objectOf[T any, P object[T]](s *capture, key kubeworkload.Owner) *T {
 	o, _ := s.objects[key].(P)
 	return o
 }
@@ -80,7 +81,7 @@ func asStatefulSet(d *draft.Workload, set *appsv1.StatefulSet) (leftOut []string
 }
 
 // addTemplate adds a workload that is known by its pod template. It may run in every pool.
-func (s *capture) addTemplate(owner kube.Owner, template *corev1.PodTemplateSpec, replicas int) *workload {
+func (s *capture) addTemplate(owner kubeworkload.Owner, template *corev1.PodTemplateSpec, replicas int) *workload {
 	template = template.DeepCopy()
 	sample := &corev1.Pod{ObjectMeta: template.ObjectMeta, Spec: template.Spec}
 	sample.Namespace = owner.Namespace
@@ -118,6 +119,6 @@ func fillDefaults(containers []corev1.Container, hostNetwork bool) {
 // isLatest reports whether an image has the tag latest, or neither a tag nor a digest.
 func isLatest(reference string) bool {
 	name, _, hasDigest := strings.Cut(reference, "@")
-	image, _, _ := kube.NormalImage(reference)
+	image, _, _ := inspect.NormalImage(reference)
 	return hasDigest && strings.HasSuffix(name, ":latest") || strings.HasSuffix(string(image), ":latest")
 }

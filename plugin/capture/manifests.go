@@ -13,8 +13,9 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/utils/ptr"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	kubeworkload "github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/draft"
 	"github.com/pullpace/pace/plugin/internal/manifest"
@@ -59,7 +60,7 @@ func DraftManifests(m Manifests, name string, names Names, plan Plan) (*draft.Sc
 		s.assumeOperators(m.Files)
 		s.assumeInjections(m.Files.Surroundings.Namespaces)
 		if isIncomplete(m.Files) { // the registries that the plan names may be those of what is missing
-			isUsed := func(host string) bool { return slices.Contains(s.hosts(), kube.Host(host)) }
+			isUsed := func(host string) bool { return slices.Contains(s.hosts(), inspect.Host(host)) }
 			plan.Outages = view.Where(plan.Outages, isUsed)
 			plan.Mirrors = view.Where(plan.Mirrors, isUsed)
 		}
@@ -79,14 +80,14 @@ func (s *capture) surround(with manifest.Surroundings, namespace string) {
 		s.addDisruptionBudget(&b)
 	}
 	for i, c := range with.Claims {
-		s.objects[kube.Owner{Kind: claimKind, Namespace: cmp.Or(c.Namespace, namespace), Name: c.Name}] = &with.Claims[i]
+		s.objects[kubeworkload.Owner{Kind: claimKind, Namespace: cmp.Or(c.Namespace, namespace), Name: c.Name}] = &with.Claims[i]
 	}
 	for i, a := range with.ServiceAccounts {
-		s.objects[kube.Owner{Kind: serviceAccountKind, Namespace: cmp.Or(a.Namespace, namespace), Name: a.Name}] = &with.ServiceAccounts[i]
+		s.objects[kubeworkload.Owner{Kind: serviceAccountKind, Namespace: cmp.Or(a.Namespace, namespace), Name: a.Name}] = &with.ServiceAccounts[i]
 	}
-	s.secretHosts = map[kube.Owner][]string{}
+	s.secretHosts = map[kubeworkload.Owner][]string{}
 	for _, secret := range with.PullSecrets {
-		s.secretHosts[kube.Owner{Namespace: cmp.Or(secret.Namespace, namespace), Name: secret.Name}] = secret.Hosts
+		s.secretHosts[kubeworkload.Owner{Namespace: cmp.Or(secret.Namespace, namespace), Name: secret.Name}] = secret.Hosts
 	}
 	var invalid []string
 	isValid := func(subject string, errs field.ErrorList) bool {
@@ -107,7 +108,7 @@ func (s *capture) surround(with manifest.Surroundings, namespace string) {
 func (s *capture) declare(w manifest.Workload, namespace string) {
 	d := w.Deployment
 	name := cmp.Or(strings.TrimRight(d.Name, "-."), "unnamed") // a generateName ends with a dash
-	owner := kube.Owner{Kind: d.Kind, Namespace: namespace, Name: name}
+	owner := kubeworkload.Owner{Kind: d.Kind, Namespace: namespace, Name: name}
 	for first := owner; s.workloads[owner] != nil; { // one custom resource may have several kinds of pods
 		s.namesakes[first]++
 		owner.Name = fmt.Sprint(name, "-", s.namesakes[first]+1)
@@ -146,7 +147,7 @@ func (s *capture) shortenNames() {
 		users[owner.Name]++
 	}
 	for owner, w := range s.workloads {
-		if users[owner.Name] == 1 && kube.KindOf(owner.Kind).Short != "" {
+		if users[owner.Name] == 1 && kubeworkload.KindOf(owner.Kind).Short != "" {
 			w.name = s.names.called("workload", owner.Name)
 		}
 	}

@@ -6,7 +6,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
-	"github.com/pullpace/pace/pacer/kube"
+	kubeworkload "github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/plugin/internal/manifest"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate/report"
@@ -228,7 +228,7 @@ func (s *capture) assumeOperators(files manifest.Result) {
 	s.assumeOf("custom resource", scenario.Assumption{
 		Code:    "CustomResources",
 		Weight:  scenario.LeftOut,
-		Objects: s.namesOf(func(w *workload) bool { return kube.KindOf(w.owner.Kind).Short == "" }),
+		Objects: s.namesOf(func(w *workload) bool { return kubeworkload.KindOf(w.owner.Kind).Short == "" }),
 		Message: "Only the pods and images of %s are simulated, without other settings or the pods that an operator adds.",
 	})
 }

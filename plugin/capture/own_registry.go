@@ -6,7 +6,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
-	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/plugin/internal/manifest"
 	"github.com/pullpace/pace/simulate/scenario"
 )
@@ -16,7 +16,7 @@ import (
 func (s *capture) assumeRegistriesRun(exposures manifest.Exposures, namespace string) {
 	needsItself := func(w *workload) bool {
 		stops := s.plan.ReplaceNodes || s.plan.RollOut && s.mayDeleteFirst(w)
-		return stops && slices.ContainsFunc(w.pulls, func(p kube.Pull) bool {
+		return stops && slices.ContainsFunc(w.pulls, func(p inspect.Pull) bool {
 			return !slices.Contains(s.plan.Mirrors, p.Host) && exposures.Serves(w.sample, p.Host, namespace)
 		})
 	}

@@ -8,8 +8,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/registries"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/internal/draft"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate/scenario"
@@ -46,7 +46,7 @@ func (p Plan) grows() bool { return p.GrowTo > 0 || p.GrowBy > 0 }
 
 // adopt checks a plan against the cluster, and turns its events into the timeline.
 func (s *capture) adopt(plan Plan) error {
-	normal := func(hosts []string) []string { return sets.List(sets.New(view.Each(hosts, kube.Host)...)) }
+	normal := func(hosts []string) []string { return sets.List(sets.New(view.Each(hosts, inspect.Host)...)) }
 	plan.Outages = normal(plan.Outages)
 	plan.Mirrors = normal(plan.Mirrors)
 	for _, host := range slices.Concat(plan.Outages, plan.Mirrors) {

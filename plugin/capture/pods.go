@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/utils/ptr"
 
-	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/plugin/internal/draft"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate/scenario"
@@ -19,7 +19,7 @@ import (
 
 // addContainers lists the containers of a pod that pull an image. A pod with one container gets the short form.
 func (s *capture) addContainers(d *draft.Workload, p *corev1.Pod) {
-	users := kube.ImageUsers(&p.Spec)
+	users := inspect.ImageUsers(&p.Spec)
 	inits := view.Where(users[:len(p.Spec.InitContainers)], isPulled)
 	others := view.Where(users[len(p.Spec.InitContainers):], isPulled)
 	if len(others) == 0 { // a scenario needs a container, and the pulls are the same
@@ -54,8 +54,8 @@ func (s *capture) addContainers(d *draft.Workload, p *corev1.Pod) {
 	}
 }
 
-func pullsOf(c corev1.Container) []kube.Pull {
-	return kube.Pulls(&corev1.PodSpec{Containers: []corev1.Container{c}})
+func pullsOf(c corev1.Container) []inspect.Pull {
+	return inspect.Pulls(&corev1.PodSpec{Containers: []corev1.Container{c}})
 }
 
 func isPulled(c corev1.Container) bool { return len(pullsOf(c)) > 0 }
@@ -88,9 +88,9 @@ func addEvictionRules(d *draft.Workload, p *corev1.Pod) {
 	// Without the annotations that protect the pod, only a volume can.
 	others := maps.Clone(p.Annotations)
 	maps.DeleteFunc(others, func(name, value string) bool {
-		return kube.ProtectionFromDrain(running(map[string]string{name: value})) != ""
+		return inspect.ProtectionFromDrain(running(map[string]string{name: value})) != ""
 	})
-	d.LocalStorage = kube.Protection(running(others)) != ""
+	d.LocalStorage = inspect.Protection(running(others)) != ""
 	d.DoNotDisrupt = len(others) < len(p.Annotations)
 }
 

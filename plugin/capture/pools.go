@@ -14,7 +14,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apimachinery/pkg/util/version"
 
-	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/internal/kube/inspect"
+	kubeworkload "github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/draft"
 	"github.com/pullpace/pace/plugin/view"
@@ -40,7 +41,7 @@ type pool struct {
 	pods        map[string]int // how many pods of workloads each node runs
 	tightRoom   int            // how many pods a node takes if the plan implies that nodes are full; otherwise 0
 	fullestNode int            // how many the fullest node runs
-	daemons     map[kube.Owner][]*corev1.Pod
+	daemons     map[kubeworkload.Owner][]*corev1.Pod
 }
 
 func (s *capture) readNodes() {
@@ -68,7 +69,7 @@ func (s *capture) readNodes() {
 		}
 		p := byKey[key]
 		if p == nil {
-			p = &pool{poolKey: key, egressName: egressName, zones: sets.New[string](), pods: map[string]int{}, daemons: map[kube.Owner][]*corev1.Pod{}}
+			p = &pool{poolKey: key, egressName: egressName, zones: sets.New[string](), pods: map[string]int{}, daemons: map[kubeworkload.Owner][]*corev1.Pod{}}
 			byKey[key] = p
 			s.pools = append(s.pools, p)
 		}
@@ -114,7 +115,7 @@ func (s *capture) draftPools() (pools []draft.NodePool) {
 				drafted.Kubelet = &draft.Kubelet{Provider: provider}
 			}
 		}
-		drafted.Runtime = &draft.Runtime{Type: scenario.Containerd, AttemptsOn429: cmp.Or(kube.AttemptsOn429(pool.runtime), 5)}
+		drafted.Runtime = &draft.Runtime{Type: scenario.Containerd, AttemptsOn429: cmp.Or(inspect.AttemptsOn429(pool.runtime), 5)}
 		if strings.HasPrefix(pool.runtime, "cri-o://") {
 			drafted.Runtime.Type = scenario.CRIO
 		}

@@ -6,9 +6,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/ruleset"
+	kubeworkload "github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/simulate/scenario"
 )
@@ -25,7 +26,7 @@ func (s *capture) pullFirstOf(w *workload) v1alpha1.PullFirstWhen {
 // exclusionOf returns why Pace would hold no deletion in a cluster, although the scenario's rollout of a workload deletes first.
 func (s *capture) exclusionOf(w *workload) pullfirst.Gap {
 	switch w.kind() {
-	case jobKind, cronJobKind, podKind, kube.RolloutKind:
+	case jobKind, cronJobKind, podKind, kubeworkload.RolloutKind:
 		return ""
 	case deploymentKind, daemonSetKind, statefulSetKind:
 	default:
@@ -49,12 +50,12 @@ func (s *capture) coverageOf(w *workload) (facts pullfirst.Workload, deletesFirs
 		object = &appsv1.StatefulSet{Spec: appsv1.StatefulSetSpec{Template: template}}
 	}
 	optedIn := metav1.ObjectMeta{Name: w.owner.Namespace, Labels: map[string]string{v1alpha1.LabelPace: v1alpha1.LabelPaceEnabled}}
-	facts, deletesFirst = new(kube.Rules).Coverage(object, &corev1.Namespace{ObjectMeta: optedIn})
+	facts, deletesFirst = new(ruleset.Rules).Coverage(object, &corev1.Namespace{ObjectMeta: optedIn})
 	facts.Policy = &v1alpha1.PacePolicySpec{Mode: v1alpha1.Enforce}
 	if len(s.Policies) > 0 {
 		facts.Policy.PullFirst = s.Policies[0].Spec.PullFirst
 	}
-	controller := kube.Owner{Kind: deploymentKind, Namespace: v1alpha1.Namespace, Name: cluster.ControllerName}
+	controller := kubeworkload.Owner{Kind: deploymentKind, Namespace: v1alpha1.Namespace, Name: cluster.ControllerName}
 	if d, isInstalled := s.objects[controller].(*appsv1.Deployment); isInstalled {
 		facts.Installation.KubeSystem = cluster.PermitsKubeSystem(d)
 	}

@@ -9,9 +9,10 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	kubeworkload "github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/registries"
 	"github.com/pullpace/pace/pacer/core"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/internal/draft"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate/scenario"
@@ -208,7 +209,7 @@ func (s *capture) assumeOfHub(host string, limit rateLimit) {
 func (s *capture) pullSecretsOf(w *workload) []corev1.LocalObjectReference {
 	spec := &w.sample.Spec
 	name := cmp.Or(spec.ServiceAccountName, spec.DeprecatedServiceAccount, "default")
-	account := objectOf[corev1.ServiceAccount](s, kube.Owner{Kind: serviceAccountKind, Namespace: w.owner.Namespace, Name: name})
+	account := objectOf[corev1.ServiceAccount](s, kubeworkload.Owner{Kind: serviceAccountKind, Namespace: w.owner.Namespace, Name: name})
 	if len(spec.ImagePullSecrets) == 0 && account != nil {
 		return account.ImagePullSecrets
 	}
@@ -220,7 +221,7 @@ func (s *capture) hasPullSecret(w *workload) bool { return len(s.pullSecretsOf(w
 // mayLogIn reports whether a workload has a pull secret, apart from those that the manifests show to be for other hosts.
 func (s *capture) mayLogIn(w *workload, host string) bool {
 	return slices.ContainsFunc(s.pullSecretsOf(w), func(ref corev1.LocalObjectReference) bool {
-		hosts, known := s.secretHosts[kube.Owner{Namespace: w.owner.Namespace, Name: ref.Name}]
+		hosts, known := s.secretHosts[kubeworkload.Owner{Namespace: w.owner.Namespace, Name: ref.Name}]
 		return !known || slices.Contains(hosts, host)
 	})
 }
@@ -228,7 +229,7 @@ func (s *capture) mayLogIn(w *workload, host string) bool {
 // pullSecretsAreFor reports whether every pod that pulls from a host has credentials for it. The Secrets of a cluster are never
 // read, so that is only likely of a pod that pulls from no other registry.
 func (s *capture) pullSecretsAreFor(host string) bool {
-	fromHost := func(p kube.Pull) bool { return p.Host == host }
+	fromHost := func(p inspect.Pull) bool { return p.Host == host }
 	some := false
 	for _, w := range s.workloads {
 		switch hostPulls := len(view.Where(w.pulls, fromHost)); {
@@ -241,7 +242,7 @@ func (s *capture) pullSecretsAreFor(host string) bool {
 	}
 	for _, p := range s.pools { // some DaemonSets are only images of their pools
 		for owner, pods := range p.daemons {
-			if s.workloads[owner] == nil && slices.ContainsFunc(kube.Pulls(&pods[0].Spec), fromHost) {
+			if s.workloads[owner] == nil && slices.ContainsFunc(inspect.Pulls(&pods[0].Spec), fromHost) {
 				return false
 			}
 		}

@@ -8,7 +8,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/pullpace/pace/pacer/kube"
+	kubeworkload "github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate/scenario"
 )
@@ -80,7 +80,7 @@ func (s *capture) settingsOf(w *workload, uses fieldUses) (found []setting) {
 	for _, b := range s.disruptionBudgetsOf(w) {
 		found = uses.settingsIn(found, reflect.ValueOf(b.Spec), "podDisruptionBudget.")
 	}
-	if s.objects[w.owner] == nil && !w.observed && kube.KindOf(w.owner.Kind).Short != "" {
+	if s.objects[w.owner] == nil && !w.observed && kubeworkload.KindOf(w.owner.Kind).Short != "" {
 		found = append(found, setting{path: "spec", topic: otherTopic}) // a mistake kept it from being decoded
 	}
 	return found

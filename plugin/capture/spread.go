@@ -5,7 +5,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/plugin/internal/draft"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate/scenario"
@@ -17,7 +17,7 @@ func (s *capture) spreadOf(w *workload) (constraints []draft.SpreadConstraint, t
 	zoneless := slices.ContainsFunc(s.pools, func(p *pool) bool {
 		return len(p.zones) == 0 && w.mayUse(p)
 	})
-	for _, r := range kube.SpreadRules(w.sample) {
+	for _, r := range inspect.SpreadRules(w.sample) {
 		switch {
 		case !r.OwnPods:
 			leftOut = view.AppendNew(leftOut, "a spread rule about other pods")

@@ -13,9 +13,10 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	kubeworkload "github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/internal/draft"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate/scenario"
@@ -24,14 +25,14 @@ import (
 // workload is a group of running pods with the same owner.
 type workload struct {
 	name     string
-	owner    kube.Owner
+	owner    kubeworkload.Owner
 	replicas int
-	maximum  int         // what an autoscaler in the manifests takes it to in a scale-up; 0: none
-	ceiling  int         // an autoscaler lets it grow no further; 0: none
-	batch    bool        // its pods start during every event, up to the maximum
-	observed bool        // sample is a pod that runs, and not a template
-	sample   *corev1.Pod // the newest pod; its images and settings stand for all
-	pulls    []kube.Pull // of sample
+	maximum  int            // what an autoscaler in the manifests takes it to in a scale-up; 0: none
+	ceiling  int            // an autoscaler lets it grow no further; 0: none
+	batch    bool           // its pods start during every event, up to the maximum
+	observed bool           // sample is a pod that runs, and not a template
+	sample   *corev1.Pod    // the newest pod; its images and settings stand for all
+	pulls    []inspect.Pull // of sample
 	pools    sets.Set[string]
 }
 
@@ -57,10 +58,10 @@ func (s *capture) readPods() {
 	for i := range s.Pods {
 		p := &s.Pods[i]
 		_, static := p.Annotations[corev1.MirrorPodAnnotationKey]
-		if kube.Finished(p) || p.DeletionTimestamp != nil || static {
+		if inspect.Finished(p) || p.DeletionTimestamp != nil || static {
 			continue
 		}
-		owner := kube.OwnerOf(p)
+		owner := kubeworkload.OwnerOf(p)
 		if p.Spec.NodeName == "" {
 			if !s.belongsToCronJob(owner) && owner.Kind != daemonSetKind {
 				s.pending.Insert(owner)
@@ -93,8 +94,8 @@ func (s *capture) readPods() {
 }
 
 // addImages adds the images that a pod pulls, and returns them.
-func (s *capture) addImages(p *corev1.Pod) []kube.Pull {
-	pulls := kube.Pulls(&p.Spec)
+func (s *capture) addImages(p *corev1.Pod) []inspect.Pull {
+	pulls := inspect.Pulls(&p.Spec)
 	for _, pull := range pulls {
 		if s.images[pull.Image] == nil {
 			s.images[pull.Image] = &image{name: s.names.called("image", string(pull.Image)), host: pull.Host}
@@ -104,7 +105,7 @@ func (s *capture) addImages(p *corev1.Pod) []kube.Pull {
 }
 
 // fullName returns a name that no workload of another namespace or kind has.
-func fullName(owner kube.Owner) string {
+func fullName(owner kubeworkload.Owner) string {
 	if owner.Kind == deploymentKind {
 		return owner.Namespace + "/" + owner.Name
 	}
@@ -118,7 +119,7 @@ func (s *capture) sortedWorkloads() []*workload {
 }
 
 // addPod counts a running pod for its workload.
-func (s *capture) addPod(owner kube.Owner, p *corev1.Pod, pool *pool) {
+func (s *capture) addPod(owner kubeworkload.Owner, p *corev1.Pod, pool *pool) {
 	w := s.workloads[owner]
 	if w == nil {
 		w = &workload{name: s.names.called("workload", fullName(owner)), owner: owner, sample: p, observed: true, pools: sets.New[string]()}
@@ -132,7 +133,7 @@ func (s *capture) addPod(owner kube.Owner, p *corev1.Pod, pool *pool) {
 }
 
 func (s *capture) imageNames(p *corev1.Pod) []string {
-	return view.Each(kube.Pulls(&p.Spec), func(pull kube.Pull) string { return s.images[pull.Image].name })
+	return view.Each(inspect.Pulls(&p.Spec), func(pull inspect.Pull) string { return s.images[pull.Image].name })
 }
 
 // draftWorkloads returns all workloads, and names the rules of theirs that a scenario cannot express.
@@ -173,7 +174,7 @@ func (s *capture) draftWorkload(w *workload) (d draft.Workload, leftOut []string
 		leftOut = asStatefulSet(&d, objectOf[appsv1.StatefulSet](s, w.owner))
 	case cronJobKind:
 		leftOut = s.asCronJob(&d, objectOf[batchv1.CronJob](s, w.owner))
-	case kube.RolloutKind:
+	case kubeworkload.RolloutKind:
 		leftOut = asRollout(&d, objectOf[rollouts.Rollout](s, w.owner))
 	case daemonSetKind:
 		leftOut = asDaemonSet(&d, objectOf[appsv1.DaemonSet](s, w.owner))
@@ -213,7 +214,7 @@ func (s *capture) classOf(w *workload) core.Class {
 // forbidsPacking reports whether the pods of a workload, or its object, have the annotation against packing.
 func (s *capture) forbidsPacking(w *workload) bool {
 	o := s.objects[w.owner]
-	return kube.ForbidsPacking(w.sample.Annotations) || o != nil && kube.ForbidsPacking(o.GetAnnotations())
+	return inspect.ForbidsPacking(w.sample.Annotations) || o != nil && inspect.ForbidsPacking(o.GetAnnotations())
 }
 
 // strategyOf returns how a Deployment replaces its pods. It is zero if the Deployment uses the default, or was not read.

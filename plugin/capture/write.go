@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/internal/draft"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate/scenario"
@@ -119,7 +119,7 @@ func (s *capture) policy(original v1alpha1.PacePolicySpec) v1alpha1.PacePolicySp
 // budget returns the part of a PullBudget that a scenario supports. It has no selectors, and of the probe
 // only the interval.
 func (s *capture) budget(original v1alpha1.PullBudgetSpec) v1alpha1.PullBudgetSpec {
-	host := func(h string) string { return s.names.host(kube.Host(h)) }
+	host := func(h string) string { return s.names.host(inspect.Host(h)) }
 	spec := *original.DeepCopy()
 	spec.Registry, spec.Mirrors, spec.UpstreamOf = host(spec.Registry), view.Each(spec.Mirrors, host), view.Each(spec.UpstreamOf, host)
 	slices.Sort(spec.Mirrors)

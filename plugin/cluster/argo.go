@@ -19,13 +19,13 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/plugin/view"
 )
 
 // Argo is an Argo Rollout and its state.
 type Argo struct {
-	*kube.Rollout
+	*workload.Rollout
 	Object         *unstructured.Unstructured
 	Phase, Message string   // from Argo's status; empty until its controller has seen the last change
 	Paused         []string // Argo's reasons for a pause
@@ -65,7 +65,7 @@ func stepText(s rollouts.CanaryStep) string {
 
 // ArgoOf reads an Argo Rollout and its pod template. The error says what to do if it does not exist.
 func ArgoOf(ctx context.Context, c client.Reader, namespace, name string) (*Argo, error) {
-	u := kube.NewRollout()
+	u := workload.NewRollout()
 	err := Find(ctx, c, namespace, Target{Rollout, name}, u)
 	switch {
 	case meta.IsNoMatchError(err):
@@ -88,7 +88,7 @@ func ArgoOf(ctx context.Context, c client.Reader, namespace, name string) (*Argo
 
 // ReadArgo decodes an Argo Rollout. It does not read the Deployment that may have its pod template.
 func ReadArgo(u *unstructured.Unstructured) (*Argo, error) {
-	r, err := kube.ReadRollout(u)
+	r, err := workload.ReadRollout(u)
 	if err != nil {
 		return nil, err
 	}

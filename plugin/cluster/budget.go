@@ -13,9 +13,10 @@ import (
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/ruleset"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/quota"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -182,8 +183,8 @@ func Account(row view.Budget) view.Account {
 	return a
 }
 
-// Covers is an earlier name of kube.Covers.
-func Covers(b v1alpha1.PullBudget, hosts ...string) bool { return kube.Covers(b, hosts...) }
+// Covers is an earlier name of ruleset.Covers.
+func Covers(b v1alpha1.PullBudget, hosts ...string) bool { return ruleset.Covers(b, hosts...) }
 
 // RefillEvery returns how long the slowest account takes to allow one more pull. Example: 100 pulls an hour are one
 // every 36 s. It returns 0 if no limit is known.
@@ -238,7 +239,7 @@ func usage(a *v1alpha1.AccountStatus, uses []v1alpha1.UseStatus, others int64) *
 	}
 	for _, use := range uses {
 		u.Used += use.Units
-		owner, ok := kube.ParseOwner(use.Workload)
+		owner, ok := workload.ParseOwner(use.Workload)
 		if !ok {
 			u.Unnamed += use.Units
 			continue

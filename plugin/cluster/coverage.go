@@ -11,10 +11,11 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/ruleset"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/manifests"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/kube"
 )
 
 // PermitsKubeSystem reports whether the controller's Deployment is that of an installation with --pull-first-kube-system.
@@ -42,8 +43,8 @@ func InstallationOf(ctx context.Context, c client.Reader) pullfirst.Installation
 }
 
 // CoverageOf reads what decides whether Pace pulls first for a workload. It returns nil if no rollout of the workload deletes first.
-func CoverageOf(ctx context.Context, c client.Reader, workload client.Object) (*pullfirst.Workload, error) {
-	if !kube.DeletesBeforeCreating(workload) && !kube.UpdatesOnDelete(workload) {
+func CoverageOf(ctx context.Context, c client.Reader, object client.Object) (*pullfirst.Workload, error) {
+	if !workload.DeletesBeforeCreating(object) && !workload.UpdatesOnDelete(object) {
 		return nil, nil
 	}
 	policies, err := Policies(ctx, c)
@@ -51,10 +52,10 @@ func CoverageOf(ctx context.Context, c client.Reader, workload client.Object) (*
 		return nil, err
 	}
 	var namespace corev1.Namespace
-	if err := c.Get(ctx, client.ObjectKey{Name: workload.GetNamespace()}, &namespace); err != nil {
-		return nil, fmt.Errorf("reading namespace %s: %w", workload.GetNamespace(), err)
+	if err := c.Get(ctx, client.ObjectKey{Name: object.GetNamespace()}, &namespace); err != nil {
+		return nil, fmt.Errorf("reading namespace %s: %w", object.GetNamespace(), err)
 	}
-	rules, _ := kube.NewRules(nil, policies) // the controller leaves invalid policies out too
-	w, _ := rules.Installed(InstallationOf(ctx, c)).Coverage(workload, &namespace)
+	rules, _ := ruleset.NewRules(nil, policies) // the controller leaves invalid policies out too
+	w, _ := rules.Installed(InstallationOf(ctx, c)).Coverage(object, &namespace)
 	return &w, nil
 }

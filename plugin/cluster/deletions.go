@@ -13,10 +13,11 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -27,7 +28,7 @@ func KeptPods(ctx context.Context, c client.Reader, namespace string) ([]corev1.
 
 // FirstPullers lists the pods that pull the images for the replacements of kept pods; namespace "" is all.
 func FirstPullers(ctx context.Context, c client.Reader, namespace string) ([]corev1.Pod, error) {
-	return List(ctx, c, "pre-pull pods", &corev1.PodList{}, kube.PullsFirst, client.InNamespace(namespace), client.HasLabels{v1alpha1.LabelPullsFirst})
+	return List(ctx, c, "pre-pull pods", &corev1.PodList{}, inspect.PullsFirst, client.InNamespace(namespace), client.HasLabels{v1alpha1.LabelPullsFirst})
 }
 
 // DeletionHold reads why the deletion of a kept pod is held, and its state. A mark that cannot be read counts as queued. The hold
@@ -59,7 +60,7 @@ func EndDeletionHold(pod *corev1.Pod, reason string) {
 func RollbackTo(kept *corev1.Pod, revision int64) string {
 	command := shell.Command("kubectl rollout undo %s -n %s", OwnerOf(kept), kept.Namespace)
 	switch {
-	case Kind(kube.OwnerOf(kept).Kind) != Deployment:
+	case Kind(workload.OwnerOf(kept).Kind) != Deployment:
 		return command
 	case revision > 0:
 		return command + shell.Command(" --to-revision=%d", revision)
@@ -70,7 +71,7 @@ func RollbackTo(kept *corev1.Pod, revision int64) string {
 // RollbackFor is [RollbackTo] for the tool that manages the workload. It returns nothing for Argo CD and Flux, which would undo any
 // command: their rollback is a commit.
 func RollbackFor(ctx context.Context, c client.Reader, kept *corev1.Pod) string {
-	owner := kube.OwnerOf(kept)
+	owner := workload.OwnerOf(kept)
 	workload := Kind(owner.Kind).Metadata()
 	_ = c.Get(ctx, client.ObjectKey{Namespace: kept.Namespace, Name: owner.Name}, workload) // without it, no tool is known
 	notes := workload.GetAnnotations()
@@ -113,7 +114,7 @@ func newestByWorkload(ctx context.Context, c client.Reader, namespaces []string,
 	newest := map[workloadKey]view.ShadowDeletion{}
 	for i := range events {
 		event := &events[i]
-		_, at := kube.EventTimes(event)
+		_, at := inspect.EventTimes(event)
 		key := workloadKey{event.InvolvedObject.Namespace, Target{Kind(event.InvolvedObject.Kind), event.InvolvedObject.Name}}
 		if !at.Before(since) && !at.Before(newest[key].At) {
 			newest[key] = view.ShadowDeletion{Namespace: key.namespace, Workload: key.target.String(), At: at, Message: event.Message}

@@ -16,11 +16,12 @@ import (
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -92,8 +93,8 @@ func isService(kind Kind) bool {
 func (s DownSearch) waitingPods(ctx context.Context) (map[workloadKey][]*corev1.Pod, error) {
 	waiting := map[workloadKey][]*corev1.Pod{}
 	err := s.eachPending(ctx, func(pod *corev1.Pod) {
-		owner := kube.OwnerOf(pod)
-		if isService(Kind(owner.Kind)) && pod.DeletionTimestamp == nil && (gate.Gated(pod) || kube.PullFails(pod) || s.startsSlowly(pod)) {
+		owner := workload.OwnerOf(pod)
+		if isService(Kind(owner.Kind)) && pod.DeletionTimestamp == nil && (gate.Gated(pod) || inspect.PullFails(pod) || s.startsSlowly(pod)) {
 			key := workloadKey{pod.Namespace, Target{Kind(owner.Kind), owner.Name}}
 			waiting[key] = append(waiting[key], pod)
 		}
@@ -124,13 +125,13 @@ func (s DownSearch) eachPending(ctx context.Context, visit func(*corev1.Pod)) er
 
 // startsSlowly reports whether a pod has a node, and should have started by now. Only Events tell whether it waits for a pull.
 func (s DownSearch) startsSlowly(pod *corev1.Pod) bool {
-	return pod.Spec.NodeName != "" && !kube.Started(pod) && !kube.PullFails(pod) && s.Now.Sub(pod.CreationTimestamp.Time) > ordinaryStart
+	return pod.Spec.NodeName != "" && !inspect.Started(pod) && !inspect.PullFails(pod) && s.Now.Sub(pod.CreationTimestamp.Time) > ordinaryStart
 }
 
 // readWorkloads returns those of the workloads that exist.
 func (s DownSearch) readWorkloads(ctx context.Context, keys []workloadKey) (map[workloadKey]client.Object, error) {
 	found := map[workloadKey]client.Object{}
-	lists := map[Kind]client.ObjectList{Deployment: &appsv1.DeploymentList{}, StatefulSet: &appsv1.StatefulSetList{}, DaemonSet: &appsv1.DaemonSetList{}, Rollout: kube.NewRollouts()}
+	lists := map[Kind]client.ObjectList{Deployment: &appsv1.DeploymentList{}, StatefulSet: &appsv1.StatefulSetList{}, DaemonSet: &appsv1.DaemonSetList{}, Rollout: workload.NewRollouts()}
 	for kind, list := range lists {
 		wanted := map[workloadKey]bool{}
 		for _, key := range view.Where(keys, func(key workloadKey) bool { return key.target.Kind == kind }) {
@@ -211,7 +212,7 @@ func (s DownSearch) runningPulls(ctx context.Context, workloads map[workloadKey]
 	events, err := eventsWithReason(ctx, s.Client, namespaces, "Pulling")
 	begun := map[containerKey]bool{}
 	for _, event := range events {
-		begun[containerKey{event.InvolvedObject.UID, kube.ContainerIn(event.InvolvedObject.FieldPath)}] = true
+		begun[containerKey{event.InvolvedObject.UID, inspect.ContainerIn(event.InvolvedObject.FieldPath)}] = true
 	}
 	if apierrors.IsForbidden(err) { // failing and held pods are still known
 		return nil, nil
@@ -252,7 +253,7 @@ func (s DownSearch) describe(key workloadKey, workload client.Object, pods []*co
 
 // causeOf returns how a pod waits for a pull. The cause is empty if it waits for something else.
 func (s DownSearch) causeOf(pod *corev1.Pod, pulling map[containerKey]bool) view.Down {
-	if failing := kube.Failing(pod); len(failing) > 0 {
+	if failing := inspect.Failing(pod); len(failing) > 0 {
 		f := failing[0]
 		return view.Down{Cause: view.DownFailing, Reason: string(f.Class), Image: string(f.Image), Registry: f.Host, Message: f.Message}
 	}
@@ -277,7 +278,7 @@ func (s DownSearch) causeOf(pod *corev1.Pod, pulling map[containerKey]bool) view
 func replaceCommand(workload client.Object, pod *corev1.Pod) string {
 	set, isSet := workload.(*appsv1.StatefulSet)
 	revision := pod.Labels[appsv1.ControllerRevisionHashLabelKey]
-	if !isSet || !kube.PullFails(pod) || set.Status.UpdateRevision == "" || revision == set.Status.UpdateRevision {
+	if !isSet || !inspect.PullFails(pod) || set.Status.UpdateRevision == "" || revision == set.Status.UpdateRevision {
 		return ""
 	}
 	// The selector keeps a command that is pasted late from deleting the next pod of that name.

@@ -10,9 +10,10 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/wording"
 	"github.com/pullpace/pace/plugin/view"
 )
@@ -26,7 +27,7 @@ func PodsOf(ctx context.Context, c client.Reader, namespace string, owner Target
 // HeldPods lists the gated pods, oldest first; namespace "" is all. A pod that pulls first belongs to a held deletion, and is left
 // out, as are the running pods of [KeptPods].
 func HeldPods(ctx context.Context, c client.Reader, namespace string) ([]corev1.Pod, error) {
-	return heldObjects(ctx, c, "pods", &corev1.PodList{}, namespace, func(p *corev1.Pod) bool { return gate.Gated(p) && !kube.PullsFirst(p) })
+	return heldObjects(ctx, c, "pods", &corev1.PodList{}, namespace, func(p *corev1.Pod) bool { return gate.Gated(p) && !inspect.PullsFirst(p) })
 }
 
 // HeldJobs lists the Jobs that Pace suspended, oldest first; namespace "" is all.
@@ -56,7 +57,7 @@ func Groups(pods []corev1.Pod) []view.HeldGroup {
 // JobGroup returns a held Job as a group of the pods that it would run.
 func JobGroup(j *batchv1.Job) view.HeldGroup {
 	g := view.HeldGroup{
-		Namespace: j.Namespace, Workload: Target{Kind: Job, Name: j.Name}.String(), Pods: kube.JobPods(j),
+		Namespace: j.Namespace, Workload: Target{Kind: Job, Name: j.Name}.String(), Pods: workload.JobPods(j),
 		Since: j.CreationTimestamp.Time, Until: gate.HoldUntil(j),
 	}
 	g.Reason, g.Message = HoldReason(j)
@@ -65,12 +66,12 @@ func JobGroup(j *batchv1.Job) view.HeldGroup {
 
 // awaitedPulls describes a hold from the held object alone, until the controller has recorded the reason.
 func awaitedPulls(obj client.Object) string {
-	spec := kube.PodsIn(obj)
+	spec := workload.PodsIn(obj)
 	if spec == nil {
 		return "waiting for Pace to admit the image pulls of its DaemonSets"
 	}
 	var registries []string
-	for _, pull := range kube.Pulls(spec) {
+	for _, pull := range inspect.Pulls(spec) {
 		registries = view.AppendNew(registries, wording.Registry(pull.Host))
 	}
 	if len(registries) == 0 {

@@ -18,19 +18,19 @@ import (
 	"k8s.io/kubectl/pkg/drain"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/view"
 )
 
 // PoolLabels returns the labels that name the pool of a node.
-func PoolLabels() []string { return kube.PoolLabels() }
+func PoolLabels() []string { return inspect.PoolLabels() }
 
 // PoolOfNode returns the label that names the pool of a node, as key=value. It is empty if the node has none.
 func PoolOfNode(n *corev1.Node) string {
-	for _, key := range kube.PoolLabels() {
+	for _, key := range inspect.PoolLabels() {
 		if value := n.Labels[key]; value != "" {
 			return key + "=" + value
 		}
@@ -41,12 +41,12 @@ func PoolOfNode(n *corev1.Node) string {
 // Pool is a group of nodes that are created alike.
 type Pool struct {
 	Name    string
-	By      string            // how the pool is known: "Karpenter NodePool", or the label that its nodes share
-	Label   string            // has the name of the pool on its nodes
-	Nodes   []corev1.Node     // the present nodes
-	Next    kube.NodeTemplate // what its next node will look like
-	Most    *int64            // limits.nodes of a Karpenter NodePool; nil: any number
-	Unknown []string          // what could not be found out, in words
+	By      string               // how the pool is known: "Karpenter NodePool", or the label that its nodes share
+	Label   string               // has the name of the pool on its nodes
+	Nodes   []corev1.Node        // the present nodes
+	Next    inspect.NodeTemplate // what its next node will look like
+	Most    *int64               // limits.nodes of a Karpenter NodePool; nil: any number
+	Unknown []string             // what could not be found out, in words
 }
 
 // Has reports whether a node belongs to the pool.
@@ -61,14 +61,14 @@ func PoolOf(ctx context.Context, c client.Reader, name, label string) (Pool, err
 		return pool, err
 	}
 	var declared []KarpenterPool
-	if label == "" || label == kube.LabelNodePool {
+	if label == "" || label == inspect.LabelNodePool {
 		declared, err = KarpenterPools(ctx, c)
 		if err = Unseen(err, &pool.Unknown, "the settings of Karpenter NodePools, because you lack the permission to list them"); err != nil {
 			return pool, err
 		}
 	}
 	if i := slices.IndexFunc(declared, func(p KarpenterPool) bool { return p.Name == name }); i >= 0 {
-		pool.By, pool.Label, pool.Most = view.Karpenter, kube.LabelNodePool, declared[i].Most
+		pool.By, pool.Label, pool.Most = view.Karpenter, inspect.LabelNodePool, declared[i].Most
 		pool.Nodes = declared[i].Among(nodes)
 		pool.Next = declared[i].nextNode(pool.Nodes)
 		if len(pool.Nodes) == 0 {
@@ -76,7 +76,7 @@ func PoolOf(ctx context.Context, c client.Reader, name, label string) (Pool, err
 		}
 		return pool, nil
 	}
-	keys := kube.PoolLabels()
+	keys := inspect.PoolLabels()
 	if label != "" {
 		keys = []string{label}
 	}
@@ -111,13 +111,13 @@ func unknownPool(name string, keys []string, nodes []corev1.Node, declared []Kar
 // KarpenterPool is what a NodePool of Karpenter says.
 type KarpenterPool struct {
 	Name      string
-	Most      *int64            // limits.nodes; nil: any number
-	Template  kube.NodeTemplate // the nodes that it creates
-	Paused    bool              // Pace keeps Karpenter from replacing its nodes, with a disruption budget
-	Ours      int               // the index of Pace's disruption budget; -1 if somebody removed it
-	Bound     int               // how many nodes that budget lets Karpenter replace at once
-	Unbounded bool              // its owner wrote an empty list of budgets
-	Budgets   int               // how many disruption budgets the NodePool has
+	Most      *int64               // limits.nodes; nil: any number
+	Template  inspect.NodeTemplate // the nodes that it creates
+	Paused    bool                 // Pace keeps Karpenter from replacing its nodes, with a disruption budget
+	Ours      int                  // the index of Pace's disruption budget; -1 if somebody removed it
+	Bound     int                  // how many nodes that budget lets Karpenter replace at once
+	Unbounded bool                 // its owner wrote an empty list of budgets
+	Budgets   int                  // how many disruption budgets the NodePool has
 }
 
 // Registers reports whether new nodes come with Pace's taint.
@@ -129,12 +129,12 @@ func isOurTaint(t corev1.Taint) bool { return t.Key == v1alpha1.Taint }
 
 // Among returns the nodes that belong to the pool.
 func (p KarpenterPool) Among(nodes []corev1.Node) []corev1.Node {
-	return withLabel(nodes, kube.LabelNodePool, p.Name)
+	return withLabel(nodes, inspect.LabelNodePool, p.Name)
 }
 
 // KarpenterPools returns the NodePools of Karpenter, sorted by name. There are none if Karpenter is not installed.
 func KarpenterPools(ctx context.Context, c client.Reader) ([]KarpenterPool, error) {
-	list, err := Objects(ctx, c, kube.NodePoolKind())
+	list, err := Objects(ctx, c, inspect.NodePoolKind())
 	if err != nil {
 		return nil, err
 	}
@@ -156,7 +156,7 @@ func readPool(obj *unstructured.Unstructured) (KarpenterPool, error) {
 	pool.Ours, pool.Budgets = gate.PausedBudget(obj)
 	pool.Unbounded, pool.Bound = gate.Unbounded(obj), gate.DisruptionBound(obj)
 	var err error
-	if pool.Template, err = kube.NodePoolTemplate(obj); err != nil {
+	if pool.Template, err = inspect.NodePoolTemplate(obj); err != nil {
 		return pool, err
 	}
 	limits, _, err := unstructured.NestedMap(obj.Object, "spec", "limits")
@@ -175,14 +175,14 @@ func readPool(obj *unstructured.Unstructured) (KarpenterPool, error) {
 
 // nextNode returns what the next node will look like: like the youngest one, with the taints that the pool declares and
 // without temporary ones.
-func (p KarpenterPool) nextNode(present []corev1.Node) kube.NodeTemplate {
+func (p KarpenterPool) nextNode(present []corev1.Node) inspect.NodeTemplate {
 	if len(present) == 0 {
 		return p.Template
 	}
 	youngest := slices.MaxFunc(present, func(a, b corev1.Node) int {
 		return cmp.Or(a.CreationTimestamp.Compare(b.CreationTimestamp.Time), cmp.Compare(b.Name, a.Name))
 	})
-	t := kube.TemplateOfNode(&youngest)
+	t := inspect.TemplateOfNode(&youngest)
 	t.Name, t.Labels = "", maps.Clone(t.Labels)
 	delete(t.Labels, corev1.LabelHostname)
 	t.StartupTaints = p.Template.StartupTaints

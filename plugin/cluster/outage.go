@@ -10,10 +10,11 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -47,19 +48,19 @@ func Blocked(ctx context.Context, c client.Reader, namespace string, budgets []v
 
 // blockedPod reports whether a pod waits for a registry that is down, or would have to after a restart.
 func blockedPod(pod *corev1.Pod, down []v1alpha1.PullBudget) (view.Blocked, bool) {
-	if pod.DeletionTimestamp != nil || kube.Finished(pod) || kube.PullsFirst(pod) {
+	if pod.DeletionTimestamp != nil || inspect.Finished(pod) || inspect.PullsFirst(pod) {
 		return view.Blocked{}, false
 	}
 	out := view.Blocked{Namespace: pod.Namespace, Workload: OwnerOf(pod)}
 	held := gate.Gated(pod) && HoldOf(pod).Reason == string(core.BreakerOpen)
-	failing := kube.Failing(pod)
-	for _, pull := range kube.Pulls(&pod.Spec) {
-		if !slices.ContainsFunc(down, func(b v1alpha1.PullBudget) bool { return kube.Covers(b, pull.Host) }) {
+	failing := inspect.Failing(pod)
+	for _, pull := range inspect.Pulls(&pod.Spec) {
+		if !slices.ContainsFunc(down, func(b v1alpha1.PullBudget) bool { return ruleset.Covers(b, pull.Host) }) {
 			continue
 		}
 		out.Registry = pull.Host
 		out.Always = out.Always || pull.Always
-		if held || slices.ContainsFunc(failing, func(f kube.PullFailure) bool { return f.Image == pull.Image }) {
+		if held || slices.ContainsFunc(failing, func(f inspect.PullFailure) bool { return f.Image == pull.Image }) {
 			out.Waiting = 1
 		}
 	}

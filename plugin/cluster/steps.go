@@ -14,13 +14,13 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/plugin/view"
 )
 
 // StepsOf reads at which step a Rollout is; see Argo.At.
 func StepsOf(ctx context.Context, c client.Reader, a *Argo) (*view.Steps, error) {
-	runs := kube.NewRuns()
+	runs := workload.NewRuns()
 	if a.Hash != "" { // without a hash there is no analysis yet
 		if err := c.List(ctx, runs, client.InNamespace(a.Namespace)); err != nil {
 			return a.At(nil), fmt.Errorf("listing the analyses of rollout/%s: %w", a.Name, err)
@@ -32,9 +32,9 @@ func StepsOf(ctx context.Context, c client.Reader, a *Argo) (*view.Steps, error)
 // At returns the current step of the Rollout and the gate's last answer to it. It returns nil if there is neither.
 func (a *Argo) At(runs []unstructured.Unstructured) *view.Steps {
 	s := &view.Steps{Paused: a.Paused, Words: a.Message}
-	step := kube.Step{Namespace: a.Namespace, Rollout: a.Name, UID: a.UID, Hash: a.Hash, Index: strconv.Itoa(a.Index)}
+	step := workload.Step{Namespace: a.Namespace, Rollout: a.Name, UID: a.UID, Hash: a.Hash, Index: strconv.Itoa(a.Index)}
 	if a.Promotion != "" {
-		step.Index = kube.StepPrePromotion
+		step.Index = workload.StepPrePromotion
 	}
 	switch {
 	case a.Aborted:
@@ -46,8 +46,8 @@ func (a *Argo) At(runs []unstructured.Unstructured) *view.Steps {
 	if s.Name != "" {
 		s.Gate = lastAnswer(runs, step)
 	}
-	step.Index = kube.StepHealth
-	if h := lastAnswer(runs, step); h != nil && (h.Decision == kube.Wait || h.Decision == kube.Abort) {
+	step.Index = workload.StepHealth
+	if h := lastAnswer(runs, step); h != nil && (h.Decision == workload.Wait || h.Decision == workload.Abort) {
 		s.Health = h
 	}
 	if s.Name == "" && s.Health == nil {
@@ -57,9 +57,9 @@ func (a *Argo) At(runs []unstructured.Unstructured) *view.Steps {
 }
 
 // lastAnswer returns the gate's last answer to a step, from the newest run of its analysis. It returns nil without a run.
-func lastAnswer(runs []unstructured.Unstructured, step kube.Step) (g *view.StepGate) {
+func lastAnswer(runs []unstructured.Unstructured, step workload.Step) (g *view.StepGate) {
 	for i := range runs {
-		run, ok := kube.ReadRun(&runs[i])
+		run, ok := workload.ReadRun(&runs[i])
 		asksForStep := ok && run.Ours && run.Step == step
 		if !asksForStep || g != nil && run.Created.Before(g.Since) {
 			continue
@@ -73,7 +73,7 @@ func lastAnswer(runs []unstructured.Unstructured, step kube.Step) (g *view.StepG
 
 // HeldSteps returns the steps at which Rollouts wait or are frozen; namespace "" is all.
 func HeldSteps(ctx context.Context, c client.Reader, namespace string) (held []view.HeldGroup, err error) {
-	runs, list := kube.NewRuns(), kube.NewRollouts()
+	runs, list := workload.NewRuns(), workload.NewRollouts()
 	if err = c.List(ctx, runs, client.InNamespace(namespace)); err == nil && len(runs.Items) > 0 {
 		err = c.List(ctx, list, client.InNamespace(namespace))
 	}
@@ -98,9 +98,9 @@ func HeldSteps(ctx context.Context, c client.Reader, namespace string) (held []v
 		case s.Held() && s.Of > 0:
 			g.Step, gate = strconv.Itoa(s.Number), s.Gate
 		case s.Held():
-			g.Step, gate = kube.StepPrePromotion, s.Gate
+			g.Step, gate = workload.StepPrePromotion, s.Gate
 		case s.Frozen():
-			g.Step, gate = kube.StepHealth, s.Health
+			g.Step, gate = workload.StepHealth, s.Health
 		default:
 			continue
 		}

@@ -12,9 +12,9 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/kube"
 )
 
 // Kind is a kind that a person may name on the command line.
@@ -36,19 +36,19 @@ const (
 )
 
 // kinds returns the kinds that people can name: workloads, and the other objects that Pace works with.
-func kinds() []kube.Kind {
-	return append(kube.Kinds(),
-		kube.Kind{Name: string(Node), Short: "node", Also: "no", Object: &corev1.Node{}},
-		kube.Kind{Name: string(PullBudget), Short: "budget", Also: "budgets", Group: v1alpha1.Group, Object: &v1alpha1.PullBudget{}},
-		kube.Kind{Name: string(NodePool), Short: "nodepool", Group: "karpenter.sh"})
+func kinds() []workload.Kind {
+	return append(workload.Kinds(),
+		workload.Kind{Name: string(Node), Short: "node", Also: "no", Object: &corev1.Node{}},
+		workload.Kind{Name: string(PullBudget), Short: "budget", Also: "budgets", Group: v1alpha1.Group, Object: &v1alpha1.PullBudget{}},
+		workload.Kind{Name: string(NodePool), Short: "nodepool", Group: "karpenter.sh"})
 }
 
-func (k Kind) known() kube.Kind {
+func (k Kind) known() workload.Kind {
 	all := kinds()
-	if i := slices.IndexFunc(all, func(known kube.Kind) bool { return known.Name == string(k) }); i >= 0 {
+	if i := slices.IndexFunc(all, func(known workload.Kind) bool { return known.Name == string(k) }); i >= 0 {
 		return all[i]
 	}
-	return kube.Kind{Name: string(k), Short: strings.ToLower(string(k))}
+	return workload.Kind{Name: string(k), Short: strings.ToLower(string(k))}
 }
 
 // Metadata returns an empty object that reads only the metadata. It works for the kinds of Kubernetes itself.

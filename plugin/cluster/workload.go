@@ -15,10 +15,11 @@ import (
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 )
 
 // DeploymentOf reads a Deployment. The error says what to do if it does not exist.
@@ -44,7 +45,7 @@ func ReplicaSets(ctx context.Context, c client.Reader, d *appsv1.Deployment) ([]
 }
 
 // Revision returns the number of an object's revision, or 0 if it has none yet.
-func Revision(obj metav1.Object) int64 { return int64(kube.Revision(obj)) }
+func Revision(obj metav1.Object) int64 { return int64(workload.Revision(obj)) }
 
 // Current returns the ReplicaSets of the newest revision and of the previous one. Each is nil if it does not exist.
 func Current(d *appsv1.Deployment, sets []appsv1.ReplicaSet) (current, previous *appsv1.ReplicaSet) {
@@ -59,7 +60,7 @@ func Current(d *appsv1.Deployment, sets []appsv1.ReplicaSet) (current, previous 
 		}
 	}
 	// With Recreate, the new template gets its revision only when the old pods are gone.
-	if current != nil && d.Spec.Strategy.Type == appsv1.RecreateDeploymentStrategyType && !kube.SameTemplate(d, &current.Spec.Template) {
+	if current != nil && d.Spec.Strategy.Type == appsv1.RecreateDeploymentStrategyType && !workload.SameTemplate(d, &current.Spec.Template) {
 		return nil, current
 	}
 	return current, previous
@@ -88,7 +89,7 @@ func undo(ctx context.Context, c client.Client, d *appsv1.Deployment, a *Argo) e
 	}
 	template, changed := previous.Spec.Template, d.DeepCopy()
 	delete(template.Labels, appsv1.DefaultDeploymentUniqueLabelKey) // the controller adds this label for each revision
-	delete(template.Labels, kube.RolloutHash)
+	delete(template.Labels, workload.RolloutHash)
 	changed.Spec.Template = template
 	before, after := client.Object(d), client.Object(changed)
 	if a != nil {
@@ -106,7 +107,7 @@ func undo(ctx context.Context, c client.Client, d *appsv1.Deployment, a *Argo) e
 
 // OwnerOf returns the workload of a pod in its short form. A pod of a Deployment belongs to that, not to the ReplicaSet.
 func OwnerOf(pod *corev1.Pod) string {
-	owner := kube.OwnerOf(pod)
+	owner := workload.OwnerOf(pod)
 	return Target{Kind(owner.Kind), owner.Name}.String()
 }
 
@@ -120,14 +121,14 @@ func PausedByFailures(ctx context.Context, c client.Reader, obj client.Object) (
 			return a.Learned != nil || (a.Breaker != nil && a.Breaker.State != "ok" && a.Breaker.Cause != string(core.Paused))
 		}), nil
 	case *appsv1.Deployment, *appsv1.StatefulSet, *appsv1.DaemonSet, *unstructured.Unstructured:
-		owner.Kind = Kind(kube.KindName(o))
+		owner.Kind = Kind(workload.KindName(o))
 	default:
 		return false, nil
 	}
 	pods, err := PodsOf(ctx, c, obj.GetNamespace(), owner)
 	return slices.ContainsFunc(pods, func(p corev1.Pod) bool {
 		mark, _ := gate.DeletionOf(&p)
-		return HoldOf(&p).Reason == string(core.ImageFailing) || len(kube.Failing(&p)) > 0 || mark.State == v1alpha1.DeletionFailing
+		return HoldOf(&p).Reason == string(core.ImageFailing) || len(inspect.Failing(&p)) > 0 || mark.State == v1alpha1.DeletionFailing
 	}), err
 }
 

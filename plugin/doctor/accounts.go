@@ -13,9 +13,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/feedback"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate/report"
 )
@@ -129,11 +130,11 @@ func (e checks) describeThrottling(f *view.Finding, s symptom, failures []failur
 func (e checks) accountsOf(host string, failures []failure) (accounts []v1alpha1.AccountStatus, unpaced []view.Fact) {
 	for i := range e.Budgets {
 		b := &e.Budgets[i]
-		if kube.Host(b.Spec.Registry) != host {
+		if inspect.Host(b.Spec.Registry) != host {
 			continue
 		}
 		mayCount := func(f failure) bool {
-			return f.named == nil || kube.RefusedAsAnonymous(f.message) || len(kube.ExcludingSecrets(b, host, f.namespace, &f.named.Spec)) == 0
+			return f.named == nil || ruleset.RefusedAsAnonymous(f.message) || len(ruleset.ExcludingSecrets(b, host, f.namespace, &f.named.Spec)) == 0
 		}
 		if len(failures) == 0 || slices.ContainsFunc(failures, mayCount) {
 			accounts = append(accounts, b.Status.Accounts...)
@@ -169,7 +170,7 @@ func whoseAccount(s symptom, failures []failure, accounts []v1alpha1.AccountStat
 	if len(users) > 0 {
 		return "the account of " + firstThree(sets.List(users)) + ", according to the registry; " + text
 	}
-	if slices.ContainsFunc(failures, func(f failure) bool { return kube.RefusedAsAnonymous(f.message) }) {
+	if slices.ContainsFunc(failures, func(f failure) bool { return ruleset.RefusedAsAnonymous(f.message) }) {
 		text = "anonymous, according to the registry; " + text
 	}
 	for _, a := range accounts {

@@ -7,11 +7,11 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -82,7 +82,7 @@ func (e *exam) unavailableRegistries() sets.Set[string] {
 	}
 	for _, b := range e.Budgets {
 		if slices.ContainsFunc(b.Status.Accounts, func(a v1alpha1.AccountStatus) bool { return isOutage(a.OpenFor()) }) {
-			hosts.Insert(kube.Host(b.Spec.Registry))
+			hosts.Insert(inspect.Host(b.Spec.Registry))
 		}
 	}
 	return hosts

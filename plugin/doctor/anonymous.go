@@ -7,12 +7,13 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/internal/registries"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/view"
 )
@@ -36,7 +37,7 @@ func (e *exam) failsAsAnonymous(f failure) bool {
 		return f.ongoing && f.denied() && slices.Contains([]feedback.Part{feedback.AtLogin, feedback.Unclear}, e.faultOf(f).Part)
 	case e.isRelayed(f) || e.inOwnCloud(f.host):
 		return false
-	case kube.RefusedAsAnonymous(f.message):
+	case ruleset.RefusedAsAnonymous(f.message):
 		return registries.QuotaHost(f.host) == dockerHub // else a cache relays the answer that it got
 	}
 	// Most limits on requests are the same for everybody, as is Docker Hub's limit against abuse.
@@ -50,7 +51,7 @@ func (e *exam) heldAsAnonymous() []failure {
 	for _, b := range e.Budgets {
 		holds := slices.ContainsFunc(b.Status.Accounts, func(a v1alpha1.AccountStatus) bool { return a.Held > 0 && a.Limit > 0 })
 		if holds && cmp.Or(b.Spec.Identity, v1alpha1.Anonymous) == v1alpha1.Anonymous && registries.Of(b.Spec.Registry).TakesPullSecrets() {
-			short.Insert(kube.Host(b.Spec.Registry))
+			short.Insert(inspect.Host(b.Spec.Registry))
 		}
 	}
 	var pulls []failure

@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/registries"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/feedback"
-	"github.com/pullpace/pace/pacer/kube"
 )
 
 // relaysThrottling reports whether the pulls from a host go through a cache that passes on the 429s of its upstream.
@@ -34,8 +34,8 @@ func (e *exam) isRelayed(f failure) bool {
 // upstreamOf returns the registry that a PullBudget declares to be behind a cache, or "".
 func (e *exam) upstreamOf(cache string) string {
 	for _, b := range e.Budgets {
-		if slices.ContainsFunc(slices.Concat(b.Spec.UpstreamOf, b.Spec.Mirrors), func(host string) bool { return kube.Host(host) == cache }) {
-			return kube.Host(b.Spec.Registry)
+		if slices.ContainsFunc(slices.Concat(b.Spec.UpstreamOf, b.Spec.Mirrors), func(host string) bool { return inspect.Host(host) == cache }) {
+			return inspect.Host(b.Spec.Registry)
 		}
 	}
 	return ""

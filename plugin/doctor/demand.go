@@ -10,8 +10,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/core/quota"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -40,13 +41,13 @@ func (e *exam) waveOf(host string, failures []failure) wave {
 	for i := range e.Pods {
 		p := &e.Pods[i]
 		refusedPod := refused.Has(podKey{p.Namespace, p.Name})
-		pulls := p.Spec.NodeName != "" && slices.ContainsFunc(e.pullsOf(p), func(x kube.Pull) bool { return x.Host == host })
+		pulls := p.Spec.NodeName != "" && slices.ContainsFunc(e.pullsOf(p), func(x inspect.Pull) bool { return x.Host == host })
 		if !pulls || p.CreationTimestamp.Time.Before(first.Add(-15*time.Minute)) && !refusedPod {
 			continue
 		}
 		w.pods = append(w.pods, p)
 		w.from = quota.Earlier(w.from, p.CreationTimestamp.Time)
-		if kube.Started(p) && !kube.PullFails(p) {
+		if inspect.Started(p) && !inspect.PullFails(p) {
 			w.withImage++
 		} else if refusedPod {
 			w.refused++
@@ -85,7 +86,7 @@ func (e *exam) causes(pods []*corev1.Pod) []view.Cause {
 	}
 	type key struct {
 		kind  string
-		owner kube.Owner
+		owner workload.Owner
 	}
 	found, began := map[key][]*corev1.Pod{}, map[key]time.Time{}
 	for _, p := range pods {

@@ -12,8 +12,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/core/quota"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -138,7 +138,7 @@ func (e *exam) evidence() []view.Evidence {
 	add(Nodes, len(e.Nodes))
 	add(Events, len(e.Events), e.Unread[Pulled], e.Cut[Pulled], e.Unread[Pulling], e.Cut[Pulling])
 	for i := range e.Events {
-		_, last := kube.EventTimes(&e.Events[i])
+		_, last := inspect.EventTimes(&e.Events[i])
 		out[2].Oldest = quota.Earlier(out[2].Oldest, last)
 	}
 	add(ReplicaSets, len(e.ReplicaSets))

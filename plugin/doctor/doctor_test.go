@@ -17,9 +17,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/view"
 )
@@ -137,9 +137,9 @@ var planted = map[string]struct {
 	}, CheckNodesHeld, "", "", 0},
 	"taint undeclared": {func(b builder) {
 		b.holds("10m")
-		b.NodePools = []cluster.KarpenterPool{{Name: "general"}, {Name: "knows", Template: kube.NodeTemplate{StartupTaints: []corev1.Taint{{Key: v1alpha1.Taint, Effect: corev1.TaintEffectNoSchedule}}}}}
+		b.NodePools = []cluster.KarpenterPool{{Name: "general"}, {Name: "knows", Template: inspect.NodeTemplate{StartupTaints: []corev1.Taint{{Key: v1alpha1.Taint, Effect: corev1.TaintEffectNoSchedule}}}}}
 		for i := range b.Nodes {
-			b.Nodes[i].Labels = map[string]string{kube.LabelNodePool: "general"}
+			b.Nodes[i].Labels = map[string]string{inspect.LabelNodePool: "general"}
 		}
 	}, CheckTaint, "", "", 0},
 	"taint tolerated": {func(b builder) {
@@ -154,7 +154,7 @@ var planted = map[string]struct {
 	"disruption left": {func(b builder) {
 		b.NodePools = []cluster.KarpenterPool{{Name: "general", Paused: true, Ours: 1, Budgets: 2}, {Name: "others"}, {Name: "spot", Paused: true, Ours: 0, Budgets: 1}, {Name: "edited", Paused: true, Ours: -1, Budgets: 1}}
 		for i := range b.Nodes {
-			b.Nodes[i].Labels = map[string]string{kube.LabelNodePool: "general"}
+			b.Nodes[i].Labels = map[string]string{inspect.LabelNodePool: "general"}
 		}
 	}, CheckDisruption, "", "", 0},
 	"hold left": {func(b builder) { // somebody saved these manifests during a hold in another cluster

@@ -13,12 +13,13 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/view"
 )
@@ -30,7 +31,7 @@ type exam struct {
 	*Snapshot
 	scope     Scope
 	nodes     map[string]*corev1.Node
-	workloads map[kube.Owner]Workload
+	workloads map[workload.Owner]Workload
 	kept      map[types.UID]*corev1.Pod // the pods whose deletion is held, or was a moment ago
 
 	activePods   []*corev1.Pod                // pods in scope that may still pull
@@ -42,7 +43,7 @@ type exam struct {
 	beside       feedback.Pulls               // what happens beside each failure
 	runningPods  map[core.Image][]*corev1.Pod // the pods that got each image
 	held         map[string]int               // how many pods in scope Pace holds, by Reason
-	heldForImage sets.Set[kube.Owner]         // workloads that Pace holds because of their image
+	heldForImage sets.Set[workload.Owner]     // workloads that Pace holds because of their image
 	findings     []view.Finding
 
 	replayed    string // the registry whose throttling is simulated
@@ -57,16 +58,16 @@ type exam struct {
 	slowPaths   sets.Set[imageOnNode] // pulls that lag behind other nodes, on a node that pulls quickly from other registries
 	slowSources sets.Set[string]      // registries whose slow pulls a mirror may shorten
 
-	blockedByAlways sets.Set[kube.Owner] // workloads that only their pull policy keeps from starting
+	blockedByAlways sets.Set[workload.Owner] // workloads that only their pull policy keeps from starting
 	pins            pinPlan
 	mirrors         mirrorUse
 
 	// These remember their answers: a cluster has thousands of pods with the same images.
-	pullsOf           func(*corev1.Pod) []kube.Pull
+	pullsOf           func(*corev1.Pod) []inspect.Pull
 	podsByName        func() map[podKey]*corev1.Pod
 	owners            func() ownerIndex
 	podsWithoutPull   func() sets.Set[podKey]
-	imageOf           func(ref string) kube.Pull // empty if the reference is not valid
+	imageOf           func(ref string) inspect.Pull // empty if the reference is not valid
 	holders           func(core.Image) sets.Set[string]
 	helped            func(host string) []failure
 	onePublisherFails func(host string) bool
@@ -88,7 +89,7 @@ type exam struct {
 	downloads         func() [][]timedPull
 	unreadyAgents     func() map[string][]*corev1.Pod
 	listings          func() map[core.Image][]listing
-	deployments       func() map[kube.Owner]*appsv1.Deployment
+	deployments       func() map[workload.Owner]*appsv1.Deployment
 }
 
 // checks adds the findings of one check to an exam.
@@ -101,14 +102,14 @@ type checks struct {
 type remedies struct{ *exam }
 
 func newExam(s *Snapshot, scope Scope) *exam {
-	e := &exam{Snapshot: s, scope: scope, nodes: map[string]*corev1.Node{}, scopeNodes: sets.New(scope.Node), runningPods: map[core.Image][]*corev1.Pod{}, held: map[string]int{}, heldForImage: sets.New[kube.Owner]()}
+	e := &exam{Snapshot: s, scope: scope, nodes: map[string]*corev1.Node{}, scopeNodes: sets.New(scope.Node), runningPods: map[core.Image][]*corev1.Pod{}, held: map[string]int{}, heldForImage: sets.New[workload.Owner]()}
 	e.pullsOf = remembering(pullsByImages())
 	e.podsByName = sync.OnceValue(e.indexPods)
 	e.owners = sync.OnceValue(e.knownOwners)
 	e.podsWithoutPull = sync.OnceValue(e.findPodsWithoutPull)
-	e.imageOf = remembering(func(ref string) kube.Pull {
-		image, host, _ := kube.NormalImage(ref)
-		return kube.Pull{Image: image, Host: host}
+	e.imageOf = remembering(func(ref string) inspect.Pull {
+		image, host, _ := inspect.NormalImage(ref)
+		return inspect.Pull{Image: image, Host: host}
 	})
 	e.revisions = sync.OnceValue(remedies{e}.indexRevisions)
 	e.setsCreated = sync.OnceValue(e.indexSetsCreated)
@@ -137,7 +138,7 @@ func newExam(s *Snapshot, scope Scope) *exam {
 	e.deployments = sync.OnceValue(e.indexDeployments)
 	e.workloads = s.indexWorkloads()
 	e.kept = s.indexKeptPods()
-	e.blockedByAlways = sets.New[kube.Owner]()
+	e.blockedByAlways = sets.New[workload.Owner]()
 	for i := range s.Pods {
 		p := &s.Pods[i]
 		if gate.Gated(p) && cluster.HoldOf(p).Reason == string(core.ImageFailing) {
@@ -176,16 +177,16 @@ func remembering[K comparable, V any](read func(K) V) func(K) V {
 	}
 }
 
-// pullsByImages returns [kube.Pulls] for a pod, which parses the references only once for all pods that have the same.
-func pullsByImages() func(*corev1.Pod) []kube.Pull {
-	known := map[string][]kube.Pull{}
-	return func(p *corev1.Pod) []kube.Pull {
+// pullsByImages returns [inspect.Pulls] for a pod, which parses the references only once for all pods that have the same.
+func pullsByImages() func(*corev1.Pod) []inspect.Pull {
+	known := map[string][]inspect.Pull{}
+	return func(p *corev1.Pod) []inspect.Pull {
 		key := ""
-		for _, c := range kube.ImageUsers(&p.Spec) {
+		for _, c := range inspect.ImageUsers(&p.Spec) {
 			key += c.Image + "\n" + string(c.ImagePullPolicy) + "\n"
 		}
 		if _, parsed := known[key]; !parsed {
-			known[key] = kube.Pulls(&p.Spec)
+			known[key] = inspect.Pulls(&p.Spec)
 		}
 		return known[key]
 	}
@@ -221,7 +222,7 @@ func (e *exam) nodeInScope(name string) bool {
 func (e *exam) accounts(host string) []v1alpha1.AccountStatus {
 	var out []v1alpha1.AccountStatus
 	for _, b := range e.Budgets {
-		if kube.Host(b.Spec.Registry) == host {
+		if inspect.Host(b.Spec.Registry) == host {
 			out = append(out, b.Status.Accounts...)
 		}
 	}
@@ -309,7 +310,7 @@ func setReach(f *view.Finding, failures []failure) {
 
 // countReach counts pods, nodes, workloads and namespaces, and names the workloads.
 func countReach(f *view.Finding, affected []affectedPod) {
-	pods, nodes, owners, namespaces := sets.New[podKey](), sets.New[string](), sets.New[kube.Owner](), sets.New[string]()
+	pods, nodes, owners, namespaces := sets.New[podKey](), sets.New[string](), sets.New[workload.Owner](), sets.New[string]()
 	for _, p := range affected {
 		pods.Insert(podKey{p.namespace, p.pod})
 		nodes.Insert(p.node)
@@ -325,13 +326,13 @@ func nodesOf(failures []failure) sets.Set[string] {
 }
 
 // workloadName returns "shop/web" for a Deployment, and "shop/job/web" for other kinds.
-func workloadName(o kube.Owner) string {
+func workloadName(o workload.Owner) string {
 	if o.Kind == "Deployment" {
 		return o.Namespace + "/" + o.Name
 	}
 	return o.Namespace + "/" + strings.ToLower(o.Kind) + "/" + o.Name
 }
 
-func workloadNames(owners sets.Set[kube.Owner]) []string {
+func workloadNames(owners sets.Set[workload.Owner]) []string {
 	return slices.Sorted(slices.Values(view.Each(owners.UnsortedList(), workloadName)))
 }

@@ -10,10 +10,12 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/ruleset"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/core/quota"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/internal/mirror"
 	"github.com/pullpace/pace/plugin/view"
 )
@@ -21,7 +23,7 @@ import (
 // affectedPod is a pod that a finding is about.
 type affectedPod struct {
 	namespace, pod, node string
-	owner                kube.Owner
+	owner                workload.Owner
 }
 
 // kubeletMessage is what a kubelet said about a pod, and where it can be read.
@@ -56,7 +58,7 @@ func (f failure) secrets() []Secret {
 // lostItsLogin reports whether a registry refuses a pull as anonymous although the pod names a pull secret.
 func (e *exam) lostItsLogin(f failure) bool {
 	throttled := f.ongoing && f.Class == feedback.Throttled && !f.ofSandbox() && !e.isRelayed(f)
-	return throttled && len(f.secrets()) > 0 && kube.RefusedAsAnonymous(f.message)
+	return throttled && len(f.secrets()) > 0 && ruleset.RefusedAsAnonymous(f.message)
 }
 
 func (e *exam) affected(p *corev1.Pod) affectedPod {
@@ -90,7 +92,7 @@ func (e *exam) findFailures() {
 
 // addFailuresOf adds the pulls of a pod that fail now, and takes them out of fromEvents.
 func (e *exam) addFailuresOf(p *corev1.Pod, fromEvents map[pullKey]failure) {
-	for _, w := range kube.Failing(p) {
+	for _, w := range inspect.Failing(p) {
 		f := failure{
 			Failure: w.Failure, affectedPod: e.affected(p), kubeletMessage: kubeletMessage{w.Message, Pods},
 			named: p, image: w.Image, host: w.Host, reason: w.Reason, ongoing: true,
@@ -111,7 +113,7 @@ func (e *exam) addFailuresOf(p *corev1.Pod, fromEvents map[pullKey]failure) {
 func (e *exam) stillTries(p *corev1.Pod, failed time.Time) bool {
 	// A kubelet tries again within 5 minutes. Source: kubelet 1.37, MaxImageBackOff.
 	recent := e.Now.Sub(failed) <= 6*time.Minute
-	return recent && !kube.Started(p) && !finished(p)
+	return recent && !inspect.Started(p) && !finished(p)
 }
 
 // markSuspects marks refusals and missing images of registries that throttled shortly before. Some registries hide a
@@ -158,7 +160,7 @@ func (e *exam) failuresFromEvents() map[pullKey]failure {
 			kubeletMessage: kubeletMessage{ev.Message, Events}, named: e.podsByName()[podKey{pod.Namespace, pod.Name}], image: name.Image, host: name.Host,
 			reason: ev.Reason, tries: timesSeen(ev),
 		}
-		f.from, f.to = kube.EventTimes(ev)
+		f.from, f.to = inspect.EventTimes(ev)
 		if p := f.named; p != nil && p.UID == pod.UID {
 			f.owner, f.node = e.workloadOf(p), cmp.Or(p.Spec.NodeName, f.node)
 			f.ongoing = e.stillTries(p, f.to)
@@ -252,7 +254,7 @@ func (e *exam) failingSince(f failure) time.Time {
 func (f failure) attempt() feedback.Attempt {
 	login := ""
 	if f.named != nil {
-		login = kube.LoginOf(f.named)
+		login = inspect.LoginOf(f.named)
 	}
 	attempt := f.affectedPod.attempt(f.image, login)
 	attempt.Failure = f.Failure

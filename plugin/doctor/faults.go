@@ -10,11 +10,11 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/registries"
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/feedback"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -28,7 +28,7 @@ const reasonSandbox = "FailedCreatePodSandBox"
 
 // failedImage returns the image whose pull failed, if an Event is about that.
 func failedImage(ev *corev1.Event) (image string, failed bool) {
-	image, failed = kube.FailedPull(ev.Reason, ev.Message)
+	image, failed = inspect.FailedPull(ev.Reason, ev.Message)
 	if image == "" && ev.Reason == reasonSandbox {
 		if m := sandboxPull.FindStringSubmatch(ev.Message); m != nil {
 			return m[1], true

@@ -12,10 +12,11 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/feedback"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/mirror"
 	"github.com/pullpace/pace/plugin/view"
@@ -211,7 +212,7 @@ func (e remedies) undoCommands() []string {
 }
 
 // revisionIndex has the revisions of each Deployment, by the names of its ReplicaSets.
-type revisionIndex map[kube.Owner]map[string]int
+type revisionIndex map[workload.Owner]map[string]int
 
 func (e *exam) indexRevisions() revisionIndex {
 	index := revisionIndex{}
@@ -222,7 +223,7 @@ func (e *exam) indexRevisions() revisionIndex {
 		if ref == nil || err != nil {
 			continue
 		}
-		owner := kube.Owner{Kind: ref.Kind, Namespace: set.Namespace, Name: ref.Name}
+		owner := workload.Owner{Kind: ref.Kind, Namespace: set.Namespace, Name: ref.Name}
 		if index[owner] == nil {
 			index[owner] = map[string]int{}
 		}
@@ -251,7 +252,7 @@ var notInComment = regexp.MustCompile(`[^\w .,:/@()*-]`)
 // paceManifests returns a PullBudget for the registry, and the commands that make Pace use it.
 func (e remedies) paceManifests(host string) []string {
 	out := e.installHint()
-	if !slices.ContainsFunc(e.Budgets, func(b v1alpha1.PullBudget) bool { return kube.Host(b.Spec.Registry) == host }) {
+	if !slices.ContainsFunc(e.Budgets, func(b v1alpha1.PullBudget) bool { return inspect.Host(b.Spec.Registry) == host }) {
 		name := freeName(budgetName.ReplaceAllString(host, "-"), func(name string) bool {
 			return slices.ContainsFunc(e.Budgets, func(b v1alpha1.PullBudget) bool { return b.Name == name })
 		})

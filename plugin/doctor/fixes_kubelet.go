@@ -7,9 +7,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/core/feedback"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/internal/mirror"
 	"github.com/pullpace/pace/plugin/view"
 )
@@ -73,7 +73,7 @@ func avoidKubeletLimit(rejected []failure) string {
 
 // needsNoPullIfPresent is false for imagePullPolicy Always, with which each start counts against the kubelet's limit.
 func (f failure) needsNoPullIfPresent() bool {
-	return f.named == nil || !slices.ContainsFunc(kube.Pulls(&f.named.Spec), func(p kube.Pull) bool { return p.Image == f.image && p.Always })
+	return f.named == nil || !slices.ContainsFunc(inspect.Pulls(&f.named.Spec), func(p inspect.Pull) bool { return p.Image == f.image && p.Always })
 }
 
 // maxPodsSettings says where the providers that allow it take a lower maxPods. Only the reader knows the other settings of a new pool.

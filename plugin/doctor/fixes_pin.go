@@ -10,7 +10,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 
-	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -31,11 +32,11 @@ func (e *exam) planPins() pinPlan {
 	}
 	for owner, w := range e.workloads { // some have no pod at the moment
 		inScope := e.scope.wholeCluster() || e.scope.Owner == owner
-		if len(e.blockedByAlways) == 0 && inScope && owner.Kind != "Job" && slices.ContainsFunc(kube.Pulls(w.Pods), func(pull kube.Pull) bool { return pull.Always }) {
+		if len(e.blockedByAlways) == 0 && inScope && owner.Kind != "Job" && slices.ContainsFunc(inspect.Pulls(w.Pods), func(pull inspect.Pull) bool { return pull.Always }) {
 			asking.Insert(owner)
 		}
 	}
-	pods := map[kube.Owner][]*corev1.Pod{}
+	pods := map[workload.Owner][]*corev1.Pod{}
 	for i := range e.Pods { // a patch also changes the pods outside the scope
 		if p := &e.Pods[i]; !finished(p) {
 			owner := e.workloadOf(p)
@@ -43,7 +44,7 @@ func (e *exam) planPins() pinPlan {
 		}
 	}
 	var plan pinPlan
-	owners := slices.SortedFunc(maps.Keys(asking), func(a, b kube.Owner) int { return cmp.Compare(workloadName(a), workloadName(b)) })
+	owners := slices.SortedFunc(maps.Keys(asking), func(a, b workload.Owner) int { return cmp.Compare(workloadName(a), workloadName(b)) })
 	for i, owner := range owners {
 		if len(plan.steps) >= maxPatches {
 			plan.steps = append(plan.steps, comment("Run doctor again for %s.", view.Noun(len(owners)-i, "more workload")))
@@ -55,7 +56,7 @@ func (e *exam) planPins() pinPlan {
 }
 
 // pinWorkload patches only the containers of the template, because a patch for an injected sidecar would add a second one.
-func (e *exam) pinWorkload(plan *pinPlan, owner kube.Owner, pods []*corev1.Pod) {
+func (e *exam) pinWorkload(plan *pinPlan, owner workload.Owner, pods []*corev1.Pod) {
 	w, read := e.workloads[owner]
 	template := &corev1.PodSpec{}
 	where := "in the manifest or tool that creates its pods"
@@ -100,7 +101,7 @@ func (e *exam) pinWorkload(plan *pinPlan, owner kube.Owner, pods []*corev1.Pod) 
 }
 
 // afterPin says what is left to do where a new template does not replace the failing pods.
-func (e *exam) afterPin(owner kube.Owner) []string {
+func (e *exam) afterPin(owner workload.Owner) []string {
 	switch {
 	case !e.blockedByAlways.Has(owner):
 	case owner.Kind == "StatefulSet":

@@ -7,7 +7,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/internal/kube/workload"
 )
 
 func digestOf(digit rune) string { return "@sha256:" + strings.Repeat(string(digit), 64) }
@@ -19,7 +19,7 @@ func alwaysAsking(kind, tag, digits string, then ...func(builder)) func(builder)
 			p := owned(b.runs("shop", "csi", "acme/csi"+tag, fmt.Sprint("node-", i+1)), kind, "csi")
 			p.Spec.Containers[0].ImagePullPolicy = corev1.PullAlways
 			p.Status.ContainerStatuses[0].ImageID = "docker.io/acme/csi" + digestOf(digit)
-			b.Workloads = []Workload{{Owner: kube.OwnerOf(p), Pods: &corev1.PodSpec{Containers: p.Spec.Containers}}}
+			b.Workloads = []Workload{{Owner: workload.OwnerOf(p), Pods: &corev1.PodSpec{Containers: p.Spec.Containers}}}
 		}
 		for _, change := range then {
 			change(b)

@@ -10,9 +10,10 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/internal/registries"
 	"github.com/pullpace/pace/internal/shell"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -65,7 +66,7 @@ func serviceAccountOf(p *corev1.Pod) string {
 	if p == nil {
 		return "default"
 	}
-	return kube.ServiceAccountOf(&p.Spec)
+	return ruleset.ServiceAccountOf(&p.Spec)
 }
 
 func (e remedies) secretsOfAccount(namespace, name string) []corev1.LocalObjectReference {
@@ -154,7 +155,7 @@ func (e remedies) planMissingSecrets() map[Secret]*newSecret {
 		p := &e.Pods[i]
 		for _, s := range namedBy(p.Namespace, p.Spec.ImagePullSecrets) {
 			if missing[s] > 0 && safe(s.Namespace, s.Name) {
-				hosts[s] = view.AppendNew(hosts[s], view.Each(e.pullsOf(p), func(pull kube.Pull) string { return pull.Host })...)
+				hosts[s] = view.AppendNew(hosts[s], view.Each(e.pullsOf(p), func(pull inspect.Pull) string { return pull.Host })...)
 			}
 		}
 	}

@@ -9,10 +9,12 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/utils/ptr"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/ruleset"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate/report"
@@ -110,11 +112,11 @@ func (e checks) checkUndeclaredTaint() {
 // checkToleratedTaint finds DaemonSets with paced images that start even on held nodes.
 func (e checks) checkToleratedTaint() {
 	paced := func(namespace string, spec *corev1.PodSpec) bool {
-		return slices.ContainsFunc(e.Budgets, func(b v1alpha1.PullBudget) bool { return kube.CoversPod(&b, namespace, spec) })
+		return slices.ContainsFunc(e.Budgets, func(b v1alpha1.PullBudget) bool { return ruleset.CoversPod(&b, namespace, spec) })
 	}
 	var names []string
 	for _, d := range e.DaemonSets {
-		if spec := &d.Spec.Template.Spec; kube.ToleratesHold(spec) && paced(d.Namespace, spec) {
+		if spec := &d.Spec.Template.Spec; inspect.ToleratesHold(spec) && paced(d.Namespace, spec) {
 			names = append(names, d.Namespace+"/"+d.Name)
 		}
 	}
@@ -128,7 +130,7 @@ func (e checks) checkToleratedTaint() {
 
 // checkLongNodeHolds finds policies that may hold a node for longer than cluster-autoscaler waits for it.
 func (e checks) checkLongNodeHolds() {
-	others := e.nodesInScope(func(n *corev1.Node) bool { return n.Labels[kube.LabelNodePool] == "" })
+	others := e.nodesInScope(func(n *corev1.Node) bool { return n.Labels[inspect.LabelNodePool] == "" })
 	if len(others) == 0 {
 		return
 	}
@@ -149,7 +151,7 @@ func (e checks) checkHoldsLeft() {
 	f := view.Finding{Fix: "apply the original manifests, without the " + v1alpha1.Group + "/* annotations. If Pace is not installed, `kubectl pace uninstall` cleans up for you"}
 	for i := range e.Deployments {
 		d := &e.Deployments[i]
-		inScope := e.scope.wholeCluster() || e.scope.Owner == kube.Owner{Kind: "Deployment", Namespace: d.Namespace, Name: d.Name}
+		inScope := e.scope.wholeCluster() || e.scope.Owner == workload.Owner{Kind: "Deployment", Namespace: d.Namespace, Name: d.Name}
 		if inScope && holdLeftOn(d, withoutPace) {
 			f.Workloads, f.Objects = f.Workloads+1, append(f.Objects, d.Namespace+"/"+d.Name)
 		}

@@ -10,14 +10,15 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/utils/ptr"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/registries"
 	"github.com/pullpace/pace/pacer/core/feedback"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/view"
 )
 
 func (e *exam) alwaysAsks(p *corev1.Pod) bool {
-	return !isStatic(p) && slices.ContainsFunc(e.pullsOf(p), func(pull kube.Pull) bool { return pull.Always })
+	return !isStatic(p) && slices.ContainsFunc(e.pullsOf(p), func(pull inspect.Pull) bool { return pull.Always })
 }
 
 // checkAlwaysAsking finds workloads that ask the registry at every start. The tag latest only makes that policy the default.
@@ -94,9 +95,9 @@ func neverStarted(s corev1.ContainerStatus) bool {
 }
 
 // requestedAtEverySync returns the image of a container that cannot be created and has imagePullPolicy Always.
-func (e *exam) requestedAtEverySync(p *corev1.Pod, s corev1.ContainerStatus) (kube.Pull, bool) {
+func (e *exam) requestedAtEverySync(p *corev1.Pod, s corev1.ContainerStatus) (inspect.Pull, bool) {
 	if !neverStarted(s) {
-		return kube.Pull{}, false
+		return inspect.Pull{}, false
 	}
 	pull := e.imageOf(s.Image)
 	pull.Always = true
@@ -143,8 +144,8 @@ func (e checks) checkStuckPods() {
 // checkMovedTags finds tags that stand for different images on nodes of the same platform.
 func (e checks) checkMovedTags() {
 	type tagged struct{ image, platform string }
-	digests, owners := map[tagged]string{}, map[string][]kube.Owner{}
-	images, all := sets.New[string](), sets.New[kube.Owner]()
+	digests, owners := map[tagged]string{}, map[string][]workload.Owner{}
+	images, all := sets.New[string](), sets.New[workload.Owner]()
 	platformOf := remembering(func(n *corev1.Node) string {
 		if n == nil {
 			return ""

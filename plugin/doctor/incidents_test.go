@@ -9,7 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate"
 )
@@ -159,7 +159,7 @@ func TestPaceIsOfferedOnlyForPodsThatItHoldsOrPlaces(t *testing.T) {
 		"a critical pod": {throttled(func(_ int, p *corev1.Pod) { p.Spec.PriorityClassName = "system-cluster-critical" }), nil, pace},
 		"nodeName": {func(b builder) {
 			p := owned(b.waits("shop", "web", newImage, "node-1", hubLimit), "Job", "once")
-			b.Workloads = []Workload{{Owner: kube.OwnerOf(p), Pods: &p.Spec}}
+			b.Workloads = []Workload{{Owner: workload.OwnerOf(p), Pods: &p.Spec}}
 		}, nil, pace},
 	})
 }

@@ -9,9 +9,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/pullpace/pace/internal/declare"
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/registries"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate/report"
 )
@@ -80,7 +80,7 @@ func (e *exam) knownLimit(host string) (rateLimit, bool) {
 // declarationInPlace returns the limit of the first PullBudget that declares one for a registry, or nil.
 func (e *exam) declarationInPlace(host string) *v1alpha1.Limit {
 	for _, b := range e.Budgets {
-		if l := b.Spec.Limit; kube.Host(b.Spec.Registry) == host && l != nil && l.Source == v1alpha1.Fixed {
+		if l := b.Spec.Limit; inspect.Host(b.Spec.Registry) == host && l != nil && l.Source == v1alpha1.Fixed {
 			return l
 		}
 	}
@@ -209,7 +209,7 @@ func (e *exam) onlyChecksImage(f failure) bool {
 func (e *exam) mayExceed(host string, limit rateLimit) bool {
 	var units int64
 	for _, p := range e.waveOf(host, e.throttledBy(host)).pods {
-		units += int64(len(view.Where(e.pullsOf(p), func(pull kube.Pull) bool { return pull.Host == host })))
+		units += int64(len(view.Where(e.pullsOf(p), func(pull inspect.Pull) bool { return pull.Host == host })))
 	}
 	if limit.Unit != registries.Pulls {
 		units *= RequestsPerPull

@@ -7,8 +7,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/core/feedback"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -21,7 +22,7 @@ func (e *exam) judgeLocalProxy(f failure, fault feedback.Fault) feedback.Fault {
 	worksElsewhere := e.servedLocally(f.host)
 	// A DaemonSet that cannot pull from the proxy is not the proxy.
 	agentStarts := slices.ContainsFunc(e.unreadyAgents()[f.node], func(p *corev1.Pod) bool {
-		return !slices.ContainsFunc(e.pullsOf(p), func(pull kube.Pull) bool { return pull.Host == f.host })
+		return !slices.ContainsFunc(e.pullsOf(p), func(pull inspect.Pull) bool { return pull.Host == f.host })
 	})
 	switch {
 	case isNew && (worksElsewhere || agentStarts):
@@ -56,7 +57,7 @@ func (e *exam) indexUnreadyAgents() map[string][]*corev1.Pod {
 	byNode := map[string][]*corev1.Pod{}
 	for i := range e.Pods {
 		p := &e.Pods[i]
-		if ready, _ := conditionOf(p, corev1.PodReady); ready != corev1.ConditionTrue && !finished(p) && kube.OwnerOf(p).Kind == "DaemonSet" {
+		if ready, _ := conditionOf(p, corev1.PodReady); ready != corev1.ConditionTrue && !finished(p) && workload.OwnerOf(p).Kind == "DaemonSet" {
 			byNode[p.Spec.NodeName] = append(byNode[p.Spec.NodeName], p)
 		}
 	}
@@ -65,9 +66,9 @@ func (e *exam) indexUnreadyAgents() map[string][]*corev1.Pod {
 
 // unreadyAgentFacts names the DaemonSets that are not Ready on the failing nodes. One of them may be the proxy.
 func (e *exam) unreadyAgentFacts(failures []failure) []view.Fact {
-	agents := sets.New[kube.Owner]()
+	agents := sets.New[workload.Owner]()
 	for node := range nodesOf(failures) {
-		agents.Insert(view.Each(e.unreadyAgents()[node], kube.OwnerOf)...)
+		agents.Insert(view.Each(e.unreadyAgents()[node], workload.OwnerOf)...)
 	}
 	return optionalFact("not Ready there", firstThree(workloadNames(agents)), Pods)
 }

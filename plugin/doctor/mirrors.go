@@ -11,10 +11,10 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/spegel"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/quota"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/internal/mirror"
 	"github.com/pullpace/pace/plugin/view"
 )
@@ -57,7 +57,7 @@ func (e checks) checkMirrors() {
 	unasked := e.pullsPastSpegel()
 	hosts := sets.KeySet(unasked).Insert(view.Each(e.failures, func(f failure) string { return f.host })...)
 	for _, b := range e.Budgets {
-		hosts.Insert(kube.Host(b.Spec.Registry))
+		hosts.Insert(inspect.Host(b.Spec.Registry))
 	}
 	for _, host := range sets.List(hosts) {
 		e.checkMirror(e.mirrors.agents.For(host, e.Budgets), unasked[host])
@@ -118,7 +118,7 @@ func (e *exam) mirroredCharge(host string) (pulls int, mean float64) {
 		for _, c := range a.ChargePerPull {
 			charge, err := strconv.ParseFloat(c.Mean, 64)
 			// Pulls that name a cache include the first of each image, so a high average proves nothing.
-			throughCache := c.Host != "" && kube.Host(c.Host) != host && charge <= servedCharge
+			throughCache := c.Host != "" && inspect.Host(c.Host) != host && charge <= servedCharge
 			if err == nil && a.Doubt == "" && (c.Shared || throughCache) {
 				pulls += int(c.Samples)
 				used += charge * float64(c.Samples)

@@ -9,8 +9,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/pullpace/pace/internal/imagelist"
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/core/quota"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -35,7 +35,7 @@ func (e checks) checkPrunedCaches() {
 		if ev := &e.Events[i]; tellsOfPruning(ev) && e.nodeInScope(ev.InvolvedObject.Name) {
 			nodes.Insert(ev.InvolvedObject.Name)
 			reasons[ev.Reason]++
-			first, last := kube.EventTimes(ev)
+			first, last := inspect.EventTimes(ev)
 			f.From, f.To = quota.Earlier(f.From, first), quota.Later(f.To, last)
 		}
 	}
@@ -106,10 +106,10 @@ func runtimeCost(runtime string, nodes int) view.RuntimeCost {
 	if v[0] < 1 || kind != "containerd" && kind != "cri-o" {
 		return c
 	}
-	c.ColdPull, c.WarmAlways, c.OnThrottle = &view.Units{Min: 2, Max: 2}, &view.Units{Min: 1, Max: 2}, fmt.Sprintf("up to %d requests, with a back-off from 2s that respects Retry-After", kube.AttemptsOn429(runtime))
+	c.ColdPull, c.WarmAlways, c.OnThrottle = &view.Units{Min: 2, Max: 2}, &view.Units{Min: 1, Max: 2}, fmt.Sprintf("up to %d requests, with a back-off from 2s that respects Retry-After", inspect.AttemptsOn429(runtime))
 	switch {
 	case kind == "containerd":
-		c.WarmAlways, c.OnThrottle = &view.Units{}, fmt.Sprintf("up to %d requests without a pause, ignoring Retry-After", kube.AttemptsOn429(runtime))
+		c.WarmAlways, c.OnThrottle = &view.Units{}, fmt.Sprintf("up to %d requests without a pause, ignoring Retry-After", inspect.AttemptsOn429(runtime))
 	case asksTwice(kind, v):
 		c.ColdPull, c.WarmAlways = &view.Units{Min: 3, Max: 4}, &view.Units{Min: 3, Max: 4}
 	}

@@ -9,7 +9,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 
-	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/workload"
 )
 
 var (
@@ -60,20 +61,20 @@ func isRandomEnd(part string) bool {
 
 // ownerIndex finds the workload of a pod that only an Event names. An Event has no owner reference.
 type ownerIndex struct {
-	byStem  map[podKey]kube.Owner // by the stem of the names of their pods
-	byRun   map[podKey]kube.Owner // by the prefix of the names of their runs; empty if several workloads share it
-	rollout map[podKey]bool       // the names of Argo Rollouts, whose pods are named like those of Deployments
-	parent  func(job kube.Owner) kube.Owner
+	byStem  map[podKey]workload.Owner // by the stem of the names of their pods
+	byRun   map[podKey]workload.Owner // by the prefix of the names of their runs; empty if several workloads share it
+	rollout map[podKey]bool           // the names of Argo Rollouts, whose pods are named like those of Deployments
+	parent  func(job workload.Owner) workload.Owner
 }
 
 // knownOwners indexes the workloads that ReplicaSets and remaining pods belong to.
 func (e *exam) knownOwners() ownerIndex {
-	index := ownerIndex{byStem: map[podKey]kube.Owner{}, byRun: map[podKey]kube.Owner{}, rollout: map[podKey]bool{}, parent: e.parentOfJob}
+	index := ownerIndex{byStem: map[podKey]workload.Owner{}, byRun: map[podKey]workload.Owner{}, rollout: map[podKey]bool{}, parent: e.parentOfJob}
 	for i := range e.ReplicaSets {
 		rs := &e.ReplicaSets[i]
 		ref := cmp.Or(metav1.GetControllerOf(rs), &metav1.OwnerReference{Kind: "ReplicaSet", Name: rs.Name})
 		stem := rs.Name + "-"
-		index.add(stem[:min(len(stem), 58)], kube.Owner{Kind: ref.Kind, Namespace: rs.Namespace, Name: ref.Name})
+		index.add(stem[:min(len(stem), 58)], workload.Owner{Kind: ref.Kind, Namespace: rs.Namespace, Name: ref.Name})
 	}
 	seen := sets.New[podKey]() // pods with the same generateName have the same stem
 	for i := range e.Pods {
@@ -86,49 +87,49 @@ func (e *exam) knownOwners() ownerIndex {
 		if metav1.GetControllerOfNoCopy(p) != nil || generatedName.MatchString(p.Name) {
 			index.add(stemOf(p.Name), owner)
 		}
-		if kind := kube.KindOf(owner.Kind); !kind.Serves && !kind.Replaces && !slices.Contains([]string{"DaemonSet", "Job", "Node"}, owner.Kind) {
+		if kind := workload.KindOf(owner.Kind); !kind.Serves && !kind.Replaces && !slices.Contains([]string{"DaemonSet", "Job", "Node"}, owner.Kind) {
 			index.addRun(runPrefix(p.Name), owner)
 		}
 	}
 	return index
 }
 
-func (x ownerIndex) add(stem string, owner kube.Owner) {
+func (x ownerIndex) add(stem string, owner workload.Owner) {
 	x.byStem[podKey{owner.Namespace, stem}] = owner
 	if owner.Kind == "Rollout" {
 		x.rollout[podKey{owner.Namespace, owner.Name}] = true
 	}
 }
 
-func (x ownerIndex) addRun(prefix string, owner kube.Owner) {
+func (x ownerIndex) addRun(prefix string, owner workload.Owner) {
 	key := podKey{owner.Namespace, prefix}
 	if known, seen := x.byRun[key]; seen && known != owner {
-		owner = kube.Owner{}
+		owner = workload.Owner{}
 	}
 	x.byRun[key] = owner
 }
 
 // of returns the workload of a pod. If its ReplicaSet and its siblings are gone too, the pod's name has to tell.
-func (x ownerIndex) of(namespace, pod string) kube.Owner {
-	pod = kube.KeptPodName(pod)
+func (x ownerIndex) of(namespace, pod string) workload.Owner {
+	pod = inspect.KeptPodName(pod)
 	stem := stemOf(pod)
 	if owner, known := x.byStem[podKey{namespace, stem}]; known {
 		return owner
 	}
 	if m := revisionPod.FindStringSubmatch(pod); m != nil && stem != pod {
 		if x.rollout[podKey{namespace, m[1]}] {
-			return kube.Owner{Kind: "Rollout", Namespace: namespace, Name: m[1]}
+			return workload.Owner{Kind: "Rollout", Namespace: namespace, Name: m[1]}
 		}
-		return kube.Owner{Kind: "Deployment", Namespace: namespace, Name: m[1]}
+		return workload.Owner{Kind: "Deployment", Namespace: namespace, Name: m[1]}
 	}
 	if m := scheduledPod.FindStringSubmatch(pod); m != nil && stem != pod {
-		return x.parent(kube.Owner{Kind: "Job", Namespace: namespace, Name: m[1]})
+		return x.parent(workload.Owner{Kind: "Job", Namespace: namespace, Name: m[1]})
 	}
 	if prefix := runPrefix(pod); prefix != "" {
-		return cmp.Or(x.byRun[podKey{namespace, prefix}], kube.Owner{Kind: "Pod", Namespace: namespace, Name: prefix + "*"})
+		return cmp.Or(x.byRun[podKey{namespace, prefix}], workload.Owner{Kind: "Pod", Namespace: namespace, Name: prefix + "*"})
 	}
 	if stem == pod {
-		return kube.Owner{Kind: "Pod", Namespace: namespace, Name: pod}
+		return workload.Owner{Kind: "Pod", Namespace: namespace, Name: pod}
 	}
-	return kube.Owner{Kind: "Pod", Namespace: namespace, Name: stem + "*"} // a StatefulSet, or a name that was cut
+	return workload.Owner{Kind: "Pod", Namespace: namespace, Name: stem + "*"} // a StatefulSet, or a name that was cut
 }

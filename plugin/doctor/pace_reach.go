@@ -11,10 +11,12 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/ruleset"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/registries"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/feedback"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -28,16 +30,16 @@ const (
 )
 
 // enforcingRules returns the rules of a default installation in Enforce mode that paces a registry.
-func enforcingRules(host string) *kube.Rules {
+func enforcingRules(host string) *ruleset.Rules {
 	budget := v1alpha1.PullBudget{ObjectMeta: metav1.ObjectMeta{Name: "default"}, Spec: v1alpha1.PullBudgetSpec{Registry: host}}
 	policy := v1alpha1.PacePolicy{ObjectMeta: metav1.ObjectMeta{Name: "default"}, Spec: v1alpha1.PacePolicySpec{Mode: v1alpha1.Enforce}}
-	rules, _ := kube.NewRules([]v1alpha1.PullBudget{budget}, []v1alpha1.PacePolicy{policy}) // an invalid host is not paced
+	rules, _ := ruleset.NewRules([]v1alpha1.PullBudget{budget}, []v1alpha1.PacePolicy{policy}) // an invalid host is not paced
 	return rules
 }
 
 // treatmentOf asks the admission webhook's own rules about a pod as it was created, so that doctor promises nothing else.
-func (e *exam) treatmentOf(p *corev1.Pod, rules *kube.Rules) treatment {
-	owner := kube.OwnerOf(p)
+func (e *exam) treatmentOf(p *corev1.Pod, rules *ruleset.Rules) treatment {
+	owner := workload.OwnerOf(p)
 	created := &corev1.Pod{ObjectMeta: p.ObjectMeta, Spec: p.Spec}
 	if w, read := e.workloads[owner]; read {
 		created.Spec.NodeName = w.Pods.NodeName
@@ -45,7 +47,7 @@ func (e *exam) treatmentOf(p *corev1.Pod, rules *kube.Rules) treatment {
 		created.Spec.NodeName = ""
 	}
 	optedIn := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: p.Namespace, Labels: map[string]string{v1alpha1.LabelPace: v1alpha1.LabelPaceEnabled}}}
-	c := kube.Case{Pod: created, Namespace: optedIn, Deployment: e.deployments()[owner]}
+	c := ruleset.Case{Pod: created, Namespace: optedIn, Deployment: e.deployments()[owner]}
 	if owner.Kind == "Job" {
 		c.Job = &batchv1.Job{}
 	}
@@ -58,11 +60,11 @@ func (e *exam) treatmentOf(p *corev1.Pod, rules *kube.Rules) treatment {
 	return leftAlone
 }
 
-func (e *exam) indexDeployments() map[kube.Owner]*appsv1.Deployment {
-	index := map[kube.Owner]*appsv1.Deployment{}
+func (e *exam) indexDeployments() map[workload.Owner]*appsv1.Deployment {
+	index := map[workload.Owner]*appsv1.Deployment{}
 	for i := range e.Deployments {
 		d := &e.Deployments[i]
-		index[kube.Owner{Kind: "Deployment", Namespace: d.Namespace, Name: d.Name}] = d
+		index[workload.Owner{Kind: "Deployment", Namespace: d.Namespace, Name: d.Name}] = d
 	}
 	return index
 }
@@ -83,8 +85,8 @@ func (e *exam) helpedByPace(host string) []failure {
 }
 
 // mayBeHeld judges by the workload alone, for pods that may be gone.
-func mayBeHeld(owner kube.Owner) bool {
-	return owner.Namespace != metav1.NamespaceSystem && (owner.Kind == "CronJob" || kube.KindOf(owner.Kind).Hold == kube.HeldSingly)
+func mayBeHeld(owner workload.Owner) bool {
+	return owner.Namespace != metav1.NamespaceSystem && (owner.Kind == "CronJob" || workload.KindOf(owner.Kind).Hold == workload.HeldSingly)
 }
 
 // paceHelps reports whether Pace could have prevented a throttled pull. For a single pod, it can only choose a node that has the image.
@@ -117,7 +119,7 @@ func (e *exam) isOnlyPullThrottled(host string) bool {
 	}
 	for i := range e.Pods {
 		p := &e.Pods[i]
-		if !kube.Started(p) && !finished(p) && slices.ContainsFunc(e.pullsOf(p), func(pull kube.Pull) bool { return sharesQuota(pull.Host) }) {
+		if !inspect.Started(p) && !finished(p) && slices.ContainsFunc(e.pullsOf(p), func(pull inspect.Pull) bool { return sharesQuota(pull.Host) }) {
 			askers.Insert(podKey{p.Namespace, p.Name})
 		}
 	}

@@ -7,10 +7,10 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate/report"
@@ -21,7 +21,7 @@ func (e *exam) protection() (all []report.Protection, byPolicy []view.Unprotecte
 	if len(e.Policies) == 0 {
 		return nil, nil
 	}
-	rules, _ := kube.NewRules(nil, e.Policies) // the controller leaves out invalid ones too
+	rules, _ := ruleset.NewRules(nil, e.Policies) // the controller leaves out invalid ones too
 	rules = rules.Installed(e.Installation)
 	namespaces := map[string]*corev1.Namespace{}
 	for _, ns := range slices.Concat(e.Namespaces, e.SwitchedOff) {

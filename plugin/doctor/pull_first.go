@@ -10,11 +10,12 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/view"
 )
@@ -31,7 +32,7 @@ func (s *Snapshot) indexKeptPods() map[types.UID]*corev1.Pod {
 
 // keptFor returns the kept pod for whose replacement a pod pulls, or nil if it is no such pod.
 func (e *exam) keptFor(p *corev1.Pod) *corev1.Pod {
-	if p == nil || !kube.PullsFirst(p) {
+	if p == nil || !inspect.PullsFirst(p) {
 		return nil
 	}
 	return e.kept[metav1.GetControllerOf(p).UID]
@@ -69,11 +70,11 @@ func (e checks) checkFailingReplacements() {
 }
 
 // unmarkedWorkloads returns the workloads in scope that have lost a pod without a hold, each with the message of an Event that says so.
-func (e *exam) unmarkedWorkloads() map[kube.Owner]string {
-	found := map[kube.Owner]string{}
+func (e *exam) unmarkedWorkloads() map[workload.Owner]string {
+	found := map[workload.Owner]string{}
 	for i := range e.Events {
 		event := &e.Events[i]
-		owner := kube.Owner{Kind: event.InvolvedObject.Kind, Namespace: event.InvolvedObject.Namespace, Name: event.InvolvedObject.Name}
+		owner := workload.Owner{Kind: event.InvolvedObject.Kind, Namespace: event.InvolvedObject.Namespace, Name: event.InvolvedObject.Name}
 		if event.Reason == v1alpha1.EventUnprotected && (e.scope.wholeCluster() || e.scope.Owner == owner) {
 			found[owner] = event.Message
 		}
@@ -115,8 +116,8 @@ func (e *exam) rolledOut() []client.Object {
 	return view.Where(all, func(w client.Object) bool { return e.scope.wholeCluster() || e.scope.Owner == ownerFor(w) })
 }
 
-func ownerFor(w client.Object) kube.Owner {
-	return kube.Owner{Kind: kube.KindName(w), Namespace: w.GetNamespace(), Name: w.GetName()}
+func ownerFor(w client.Object) workload.Owner {
+	return workload.Owner{Kind: workload.KindName(w), Namespace: w.GetNamespace(), Name: w.GetName()}
 }
 
 // checkPullFirstAnnotations finds annotations that Pace ignores: those with an invalid value, and those on a pod template.
@@ -124,7 +125,7 @@ func (e checks) checkPullFirstAnnotations() {
 	const key = v1alpha1.AnnotationPullFirst
 	f := view.Finding{Fix: "set " + key + " to Never, WhenAtRisk or Always in the metadata of the workload itself, or remove it"}
 	for _, w := range e.rolledOut() {
-		template, _ := kube.TemplateOf(w)
+		template, _ := workload.TemplateOf(w)
 		value, isSet := w.GetAnnotations()[key]
 		_, isValid := v1alpha1.ParsePullFirst(value)
 		_, onTemplate := template.Annotations[key]

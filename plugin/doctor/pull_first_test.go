@@ -11,9 +11,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -40,7 +40,7 @@ func TestAFailingPrePullBelongsToTheKeptWorkload(t *testing.T) {
 	t.Parallel()
 	b := healthy()
 	b.keeps("web", "docker.io/acme/web:typo", noTag)
-	d := Diagnose(b.Snapshot, Scope{Name: "deploy/web", Namespace: "shop", Owner: kube.Owner{Kind: "Deployment", Namespace: "shop", Name: "web"}})
+	d := Diagnose(b.Snapshot, Scope{Name: "deploy/web", Namespace: "shop", Owner: workload.Owner{Kind: "Deployment", Namespace: "shop", Name: "web"}})
 	if len(d.Findings) != 2 || d.Findings[0].Check != CheckBadTag || !slices.Equal(d.Findings[0].Objects, []string{"shop/web"}) {
 		t.Errorf("findings %+v, want bad-tag of shop/web and the held deletion", d.Findings)
 	}

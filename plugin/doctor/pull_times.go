@@ -9,9 +9,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/validation"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/quota"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/kube/pulled"
 	"github.com/pullpace/pace/plugin/view"
 )
@@ -92,7 +92,7 @@ func compareStarts(a, b timedPull) int {
 func (e *exam) timedPullOf(ev *corev1.Event) (timedPull, bool) {
 	report, ok := pulled.Read(ev)
 	about := ev.InvolvedObject
-	_, ended := kube.EventTimes(ev)
+	_, ended := inspect.EventTimes(ev)
 	if age := e.Now.Sub(ended); !ok || about.Kind != "Pod" || age > pullsWithin || age < -maxClockSkew {
 		return timedPull{}, false
 	}
@@ -105,7 +105,7 @@ func (e *exam) timedPullOf(ev *corev1.Event) (timedPull, bool) {
 	}
 	if named != nil && named.UID == about.UID {
 		p.affectedPod, p.named = e.affected(named), named
-		p.mayBeWarm = !slices.ContainsFunc(e.pullsOf(named), func(pull kube.Pull) bool { return pull.Image == p.image && !pull.Always })
+		p.mayBeWarm = !slices.ContainsFunc(e.pullsOf(named), func(pull inspect.Pull) bool { return pull.Image == p.image && !pull.Always })
 	} else {
 		p.owner = e.owners().of(about.Namespace, about.Name)
 	}

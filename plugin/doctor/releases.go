@@ -9,8 +9,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/core/feedback"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/view"
 )
@@ -23,7 +23,7 @@ func (e *exam) downInScope() []view.Down {
 	asked, serving := sets.New[podKey](), sets.New[podKey]()
 	for i := range e.Pods {
 		p := &e.Pods[i]
-		key := downKey(kube.OwnerOf(p))
+		key := downKey(workload.OwnerOf(p))
 		if e.podInScope(p) {
 			asked.Insert(key)
 		}
@@ -38,7 +38,7 @@ func (e *exam) downInScope() []view.Down {
 }
 
 // downKey names a workload as view.Down does.
-func downKey(owner kube.Owner) podKey {
+func downKey(owner workload.Owner) podKey {
 	return podKey{owner.Namespace, cluster.Target{Kind: cluster.Kind(owner.Kind), Name: owner.Name}.String()}
 }
 
@@ -48,7 +48,7 @@ func (e *exam) isOfNewRelease(f failure) bool {
 		return false
 	}
 	isUpdating := func(s appsv1.StatefulSet) bool {
-		return f.owner == kube.Owner{Kind: "StatefulSet", Namespace: s.Namespace, Name: s.Name} && s.Status.CurrentRevision != s.Status.UpdateRevision
+		return f.owner == workload.Owner{Kind: "StatefulSet", Namespace: s.Namespace, Name: s.Name} && s.Status.CurrentRevision != s.Status.UpdateRevision
 	}
 	failing, all := e.revisions().of(f)
 	return len(all) > 1 && failing == all[len(all)-1] && e.beganWithItsRevision(f.named) || e.keptFor(f.named) != nil || slices.ContainsFunc(e.StatefulSets, isUpdating)

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -58,7 +58,7 @@ func TestABrokenReleaseIsNotBlamedOnTheRegistry(t *testing.T) {
 		},
 		"a pre-pull pod is gone": {
 			plant: func(b builder) {
-				name := "pre-pull-" + b.Pods[0].Name + "-" + kube.Digest("any")
+				name := "pre-pull-" + b.Pods[0].Name + "-" + inspect.Digest("any")
 				b.event("Pod", "shop", name, "Failed", `Failed to pull image "`+newImage+`": `+strings.ReplaceAll(notFound, "IMAGE", newImage), time.Minute)
 			},
 			want: []string{"workloads shop/web"}, never: []string{"pre-pull-"},

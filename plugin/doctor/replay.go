@@ -13,9 +13,9 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/pullpace/pace/internal/declare"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/registries"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/internal/draft"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate/scenario"
@@ -154,7 +154,7 @@ type world struct {
 
 // podGroup is what a group of similar pods has in common.
 type podGroup struct {
-	owner     kube.Owner
+	owner     workload.Owner
 	images    string // separated by spaces
 	bare      bool   // the pods name no pull secret
 	treatment treatment
@@ -188,14 +188,14 @@ func (e *exam) newWorld(host string, w wave, limit rateLimit) *world {
 				always = always || pull.Always
 			}
 		}
-		g := podGroup{kube.OwnerOf(p), strings.Join(images, " "), len(p.Spec.ImagePullSecrets) == 0, e.treatmentOf(p, rules), always, needsOwnNode(p)}
+		g := podGroup{workload.OwnerOf(p), strings.Join(images, " "), len(p.Spec.ImagePullSecrets) == 0, e.treatmentOf(p, rules), always, needsOwnNode(p)}
 		// The simulator would rescue a throttled pod by evicting it, which Pace does only for the pods of services.
-		if g.treatment == placedOnly && !kube.KindOf(g.owner.Kind).Serves {
+		if g.treatment == placedOnly && !workload.KindOf(g.owner.Kind).Serves {
 			g.treatment = leftAlone
 			out.unplaced = true
 		}
 		if g.treatment == leftAlone {
-			g.owner = kube.Owner{Namespace: p.Namespace} // only the images on each node matter
+			g.owner = workload.Owner{Namespace: p.Namespace} // only the images on each node matter
 			if out.bound[g] == nil {
 				out.bound[g] = sets.New[string]()
 			}

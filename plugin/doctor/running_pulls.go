@@ -8,8 +8,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/core"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/kube/pulled"
 )
 
@@ -24,7 +24,7 @@ func (e *exam) findRunningPulls() []timedPull {
 		pods[p.UID] = p
 	}
 	for i := range e.Pods {
-		if p := &e.Pods[i]; e.nodeInScope(p.Spec.NodeName) && !e.podInScope(p) && !finished(p) && !kube.Started(p) {
+		if p := &e.Pods[i]; e.nodeInScope(p.Spec.NodeName) && !e.podInScope(p) && !finished(p) && !inspect.Started(p) {
 			pods[p.UID] = p
 		}
 	}
@@ -51,9 +51,9 @@ func (e *exam) findRunningPulls() []timedPull {
 		}
 		name := e.imageOf(ref)
 		p := timedPull{affectedPod: e.affected(pod), named: pod, image: name.Image, host: name.Host, bytes: sizes[name.Image], ended: e.Now, inScope: e.podInScope(pod), running: true}
-		p.began, _ = kube.EventTimes(ev)
+		p.began, _ = inspect.EventTimes(ev)
 		p.onNewNode = e.wasNew(p.node, p.began)
-		needed := slices.ContainsFunc(e.pullsOf(pod), func(pull kube.Pull) bool { return pull.Image == p.image })
+		needed := slices.ContainsFunc(e.pullsOf(pod), func(pull inspect.Pull) bool { return pull.Image == p.image })
 		onNode := arrived.Has(p.imageOnNode()) || e.holders(p.image).Has(p.node)
 		if needed && !onNode && !over.Has(pullKey{pod.UID, p.image}) && !p.began.Before(pod.CreationTimestamp.Add(-maxClockSkew)) {
 			running = append(running, p)

@@ -9,10 +9,14 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/pullpace/pace/internal/kube/estimate"
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/ruleset"
+	"github.com/pullpace/pace/internal/kube/tracking"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/wording"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/mirror"
@@ -23,12 +27,12 @@ import (
 func GuardOfPool(s *Snapshot, pool cluster.Pool) *view.ScaleUpGuard {
 	e := newExam(s, Scope{})
 	if pool.By != view.Karpenter {
-		fleet := kube.FleetOf(pool.Nodes, nil)
+		fleet := estimate.FleetOf(pool.Nodes, nil)
 		return e.guardOf(s.Additions, func(w growingWorkload, _ *engine.Growth) bool { return len(fleet.Places(w.spec)) > 0 })
 	}
 	// A NodePool may have no node yet, and its nodes need not show all that it allows.
 	adds := s.Additions
-	adds.NodePools = view.Where(adds.NodePools, func(t kube.NodeTemplate) bool { return t.Labels[kube.LabelNodePool] == pool.Name })
+	adds.NodePools = view.Where(adds.NodePools, func(t inspect.NodeTemplate) bool { return t.Labels[inspect.LabelNodePool] == pool.Name })
 	return e.guardOf(adds, func(_ growingWorkload, growth *engine.Growth) bool { return growth != nil && growth.Announced })
 }
 
@@ -53,7 +57,7 @@ func (e *exam) suspectsAutoscaler() bool {
 }
 
 // guardOf asks the controller's own rules about each workload, and sums up those for which mayGrow is true.
-func (e *exam) guardOf(adds kube.Additions, mayGrow func(growingWorkload, *engine.Growth) bool) *view.ScaleUpGuard {
+func (e *exam) guardOf(adds estimate.Additions, mayGrow func(growingWorkload, *engine.Growth) bool) *view.ScaleUpGuard {
 	limited := e.limitedBudgets()
 	if len(limited) == 0 || len(e.Policies) == 0 && e.wasRead(Budgets) {
 		return nil
@@ -61,15 +65,15 @@ func (e *exam) guardOf(adds kube.Additions, mayGrow func(growingWorkload, *engin
 	if why := cmp.Or(e.Unread[Budgets], e.Unread[Nodes], e.Unread[Namespaces], e.Unread[Deployments]); why != "" {
 		return &view.ScaleUpGuard{Unguarded: []view.UnguardedWorkloads{}, Unknown: "cannot tell which workloads Pace would guard: " + why}
 	}
-	rules, _ := kube.NewRules(e.Budgets, e.Policies) // the controller leaves out invalid ones too
+	rules, _ := ruleset.NewRules(e.Budgets, e.Policies) // the controller leaves out invalid ones too
 	workloads := e.workloadsThatPull(rules, limited)
-	guards := kube.Guards(kube.ToGuard{
+	guards := tracking.Guards(tracking.ToGuard{
 		Adds:       adds,
 		Nodes:      e.Nodes,
 		Namespaces: e.Namespaces,
 		Rules:      rules,
 		Now:        e.Now,
-		Workloads:  view.Each(workloads, func(w growingWorkload) kube.GrowingWorkload { return w.next }),
+		Workloads:  view.Each(workloads, func(w growingWorkload) tracking.GrowingWorkload { return w.next }),
 	})
 	result := &view.ScaleUpGuard{}
 	byReason := map[engine.UnguardedReason][]string{}
@@ -99,7 +103,7 @@ func (e *exam) limitedBudgets() sets.Set[string] {
 	hasLimit := func(a v1alpha1.AccountStatus) bool { return a.Limit > 0 || a.Learned != nil }
 	names := sets.New[string]()
 	for _, b := range e.Budgets {
-		host := kube.Host(b.Spec.Registry)
+		host := inspect.Host(b.Spec.Registry)
 		isLimited := slices.ContainsFunc(b.Status.Accounts, hasLimit) || !limitKnown(b) && e.hasQuota(host)
 		if isLimited && agents.For(host, []v1alpha1.PullBudget{b}).Kind == "" {
 			names.Insert(b.Name)
@@ -110,40 +114,40 @@ func (e *exam) limitedBudgets() sets.Set[string] {
 
 // growingWorkload is a workload, and the pod that it would create next.
 type growingWorkload struct {
-	owner kube.Owner // what a person edits
+	owner workload.Owner // what a person edits
 	spec  *corev1.PodSpec
-	next  kube.GrowingWorkload
+	next  tracking.GrowingWorkload
 }
 
 // workloadsThatPull returns the workloads in scope that have opted in and use one of some PullBudgets.
-func (e *exam) workloadsThatPull(rules *kube.Rules, budgets sets.Set[string]) []growingWorkload {
+func (e *exam) workloadsThatPull(rules *ruleset.Rules, budgets sets.Set[string]) []growingWorkload {
 	labelsOf := map[string]map[string]string{}
 	for _, namespace := range e.Namespaces {
 		labelsOf[namespace.Name] = namespace.Labels
 	}
 	return view.Where(e.growingWorkloads(), func(w growingWorkload) bool {
 		labels, isOptedIn := labelsOf[w.owner.Namespace]
-		return isOptedIn && slices.ContainsFunc(rules.Budgeted(w.spec, labels), func(b kube.Budgeted) bool { return budgets.Has(b.Budget) })
+		return isOptedIn && slices.ContainsFunc(rules.Budgeted(w.spec, labels), func(b ruleset.Budgeted) bool { return budgets.Has(b.Budget) })
 	})
 }
 
 // growingWorkloads returns the workloads in scope whose pods can ask for a node, sorted. The newest pod stands for its workload,
 // because a template lacks injected sidecars and the pull secrets of the ServiceAccount.
 func (e *exam) growingWorkloads() []growingWorkload {
-	all := map[kube.Owner]growingWorkload{}
+	all := map[workload.Owner]growingWorkload{}
 	for owner, d := range e.deployments() {
 		if e.scope.wholeCluster() || e.scope.Owner == owner { // it may be scaled to zero
-			next := kube.GrowingWorkload{Owner: owner, Template: &d.Spec.Template, Deployment: d}
+			next := tracking.GrowingWorkload{Owner: owner, Template: &d.Spec.Template, Deployment: d}
 			all[owner] = growingWorkload{owner: owner, spec: &d.Spec.Template.Spec, next: next}
 		}
 	}
 	for _, p := range e.activePods {
 		owner := e.workloadOf(p)
-		if kube.KindOf(owner.Kind).EachNode || kube.OnlyPulls(p) || p.Annotations[corev1.MirrorPodAnnotationKey] != "" {
+		if workload.KindOf(owner.Kind).EachNode || inspect.OnlyPulls(p) || p.Annotations[corev1.MirrorPodAnnotationKey] != "" {
 			continue // such pods belong to a node that exists
 		}
 		if known := all[owner].next.Pod; known == nil || known.CreationTimestamp.Before(&p.CreationTimestamp) {
-			next := kube.GrowingWorkload{Pod: p, Deployment: e.deployments()[owner]}
+			next := tracking.GrowingWorkload{Pod: p, Deployment: e.deployments()[owner]}
 			all[owner] = growingWorkload{owner: owner, spec: specAsCreated(p), next: next}
 		}
 	}

@@ -12,9 +12,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/feedback"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -36,7 +36,7 @@ func atNight() builder {
 
 func TestOneWorkloadAtNight(t *testing.T) {
 	t.Parallel()
-	billing := Scope{Name: "deploy/billing", Namespace: "billing", Owner: kube.Owner{Kind: "Deployment", Namespace: "billing", Name: "billing"}}
+	billing := Scope{Name: "deploy/billing", Namespace: "billing", Owner: workload.Owner{Kind: "Deployment", Namespace: "billing", Name: "billing"}}
 	d := Diagnose(atNight().Snapshot, billing)
 	if d.Verdict != RateLimited {
 		t.Errorf("verdict %s: %s, want the limit: no pull falls back to it from a password that is refused", d.Verdict, d.Summary)
@@ -52,9 +52,9 @@ func TestScopes(t *testing.T) {
 		want  []string
 	}{
 		"cluster":      {Scope{}, []string{"throttled/docker.io", "auth/docker.io", "unreachable/hub.corp", "silently-anonymous/docker.io"}},
-		"deployment":   {Scope{Name: "deploy/web", Namespace: "shop", Owner: kube.Owner{Kind: "Deployment", Namespace: "shop", Name: "web"}}, []string{"unreachable/hub.corp"}},
-		"another one":  {Scope{Name: "deploy/api", Namespace: "shop", Owner: kube.Owner{Kind: "Deployment", Namespace: "shop", Name: "api"}}, []string{}},
-		"replica set":  {Scope{Name: "rs/web-two", Namespace: "shop", Owner: kube.Owner{Kind: "ReplicaSet", Namespace: "shop", Name: "web-two"}}, []string{"unreachable/hub.corp"}},
+		"deployment":   {Scope{Name: "deploy/web", Namespace: "shop", Owner: workload.Owner{Kind: "Deployment", Namespace: "shop", Name: "web"}}, []string{"unreachable/hub.corp"}},
+		"another one":  {Scope{Name: "deploy/api", Namespace: "shop", Owner: workload.Owner{Kind: "Deployment", Namespace: "shop", Name: "api"}}, []string{}},
+		"replica set":  {Scope{Name: "rs/web-two", Namespace: "shop", Owner: workload.Owner{Kind: "ReplicaSet", Namespace: "shop", Name: "web-two"}}, []string{"unreachable/hub.corp"}},
 		"healthy node": {Scope{Name: "node/node-9", Node: "node-9"}, []string{}},
 		"node":         {Scope{Name: "node/node-2", Node: "node-2"}, []string{"auth/docker.io", "unreachable/hub.corp"}},
 		"pod":          {Scope{Name: "pod/" + b.Pods[len(b.Pods)-1].Name, Namespace: "shop", Pod: b.Pods[len(b.Pods)-1].Name}, []string{"unreachable/hub.corp"}},
@@ -225,7 +225,7 @@ func large() builder {
 
 func BenchmarkDiagnose(b *testing.B) {
 	s := large().Snapshot
-	for name, scope := range map[string]Scope{"cluster": {}, "workload": {Name: "deploy/app-0", Namespace: "shop", Owner: kube.Owner{Kind: "Deployment", Namespace: "shop", Name: "app-0"}}} {
+	for name, scope := range map[string]Scope{"cluster": {}, "workload": {Name: "deploy/app-0", Namespace: "shop", Owner: workload.Owner{Kind: "Deployment", Namespace: "shop", Name: "app-0"}}} {
 		b.Run(name, func(b *testing.B) {
 			for b.Loop() {
 				Diagnose(s, scope)

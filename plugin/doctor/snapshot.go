@@ -8,9 +8,11 @@ import (
 	networkingv1 "k8s.io/api/networking/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/pullpace/pace/internal/kube/estimate"
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/capture"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/view"
@@ -71,7 +73,7 @@ type Snapshot struct {
 	Namespaces      []corev1.Namespace         // only those that opted in, and only read if Pace is installed
 	SwitchedOff     []corev1.Namespace         // those that opted in, and have the annotation that turns Pace off
 	Installation    pullfirst.Installation     // only read if there is a policy
-	Additions       kube.Additions             `json:"-"` // what autoscalers add; only read if Pace is installed
+	Additions       estimate.Additions         `json:"-"` // what autoscalers add; only read if Pace is installed
 
 	Unread map[Part]string // why a part could not be read
 	Cut    map[Part]string // what was left out of a part because it is too large
@@ -102,7 +104,7 @@ func (s *Snapshot) policiesThatHoldNodes() []v1alpha1.PacePolicy {
 // Scope is what a diagnosis is about: a workload (Owner), a Pod, a Node or, if empty, the whole cluster.
 type Scope struct {
 	Name      string // the object as the plugin prints it: deploy/api
-	Owner     kube.Owner
+	Owner     workload.Owner
 	Pod       string
 	Node      string
 	Namespace string // the namespace of the workload or pod
@@ -120,12 +122,12 @@ func (s Scope) contains(p *corev1.Pod) bool {
 		return p.Namespace == s.Namespace && p.Name == s.Pod
 	case s.Owner.Kind == "ReplicaSet":
 		ref := metav1.GetControllerOf(p)
-		return ref != nil && kube.Owner{Kind: ref.Kind, Namespace: p.Namespace, Name: ref.Name} == s.Owner
+		return ref != nil && workload.Owner{Kind: ref.Kind, Namespace: p.Namespace, Name: ref.Name} == s.Owner
 	}
-	return kube.OwnerOf(p) == s.Owner
+	return workload.OwnerOf(p) == s.Owner
 }
 
 // finished reports whether a pod will not pull any more.
 func finished(p *corev1.Pod) bool {
-	return kube.Finished(p) || p.DeletionTimestamp != nil
+	return inspect.Finished(p) || p.DeletionTimestamp != nil
 }

@@ -8,10 +8,11 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/core/quota"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/kube/pulled"
 	"github.com/pullpace/pace/plugin/view"
 )
@@ -59,7 +60,7 @@ func (e *exam) addStartedPods(failedUntil map[string]time.Time) {
 		}
 		for _, image := range e.imagesServed(p) {
 			if !began.After(failedUntil[image.Host()]) {
-				e.beside.Succeeded(began, e.affected(p).attempt(image, kube.LoginOf(p)), !firstSeen[image].Before(began))
+				e.beside.Succeeded(began, e.affected(p).attempt(image, inspect.LoginOf(p)), !firstSeen[image].Before(began))
 			}
 		}
 	}
@@ -74,14 +75,14 @@ func (e *exam) addOverlappingPulls(failedUntil map[string]time.Time) {
 	failingNodes := sets.New[nodeAtRegistry]()
 	failedPods := sets.New[podKey]()
 	revocable := sets.New[core.Image]()
-	logins := map[kube.Owner]string{}
+	logins := map[workload.Owner]string{}
 	for _, f := range e.allFailures {
 		failedPods.Insert(podKey{f.namespace, f.pod})
 		if f.ongoing {
 			failingNodes.Insert(nodeAtRegistry{node: f.node, host: f.host})
 		}
 		if f.named != nil {
-			logins[f.owner] = kube.LoginOf(f.named)
+			logins[f.owner] = inspect.LoginOf(f.named)
 		}
 		if f.Class == feedback.NotFound || f.denied() && len(f.secrets()) > 0 {
 			revocable.Insert(f.image)
@@ -90,7 +91,7 @@ func (e *exam) addOverlappingPulls(failedUntil map[string]time.Time) {
 	for _, p := range e.timedPulls() {
 		login, known := logins[p.owner] // for a pod that is gone
 		if p.named != nil {
-			login, known = kube.LoginOf(p.named), true
+			login, known = inspect.LoginOf(p.named), true
 		}
 		failsToo := failedPods.Has(podKey{p.namespace, p.pod}) || failingNodes.Has(nodeAtRegistry{node: p.node, host: p.host})
 		if !known || failsToo || p.began.After(failedUntil[p.host]) {

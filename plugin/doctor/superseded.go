@@ -3,9 +3,9 @@ package doctor
 import (
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/core/feedback"
-	"github.com/pullpace/pace/pacer/kube"
 )
 
 // isSuperseded reports whether a failure is that of a pod which never ran, and whose revision its StatefulSet has left.
@@ -15,7 +15,7 @@ func (e *exam) isSuperseded(f failure) bool {
 	}
 	for i := range e.StatefulSets {
 		if s := &e.StatefulSets[i]; s.Namespace == f.namespace && s.Name == f.owner.Name {
-			return kube.HasLeftRevision(s, f.named)
+			return workload.HasLeftRevision(s, f.named)
 		}
 	}
 	return false

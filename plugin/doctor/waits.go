@@ -11,8 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/version"
 	"k8s.io/utils/ptr"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/core/quota"
-	"github.com/pullpace/pace/pacer/kube"
 )
 
 // obstacle is what keeps a scheduled pod from starting, if that is not a pull. The values are API.
@@ -75,7 +75,7 @@ func (e *exam) eventsByPod() map[types.UID]podEvents {
 	for i := range e.Events {
 		ev := &e.Events[i]
 		about := ev.InvolvedObject
-		_, last := kube.EventTimes(ev)
+		_, last := inspect.EventTimes(ev)
 		known := byPod[about.UID]
 		switch {
 		case about.Kind != "Pod":
@@ -120,10 +120,10 @@ func (e *exam) findWaits() {
 		if p.Spec.NodeName == "" || unpulled.Has(p) {
 			continue
 		}
-		if w := e.waitOf(p, events[p.UID]); w.obstacle != "" && !failing.Has(p) && !kube.PullFails(p) {
+		if w := e.waitOf(p, events[p.UID]); w.obstacle != "" && !failing.Has(p) && !inspect.PullFails(p) {
 			w.pod = p
 			e.waits = append(e.waits, w)
-		} else if !kube.Started(p) {
+		} else if !inspect.Started(p) {
 			e.pullingPods = append(e.pullingPods, p)
 		}
 	}
@@ -135,7 +135,7 @@ func (e *exam) waitOf(p *corev1.Pod, events podEvents) wait {
 	if w := uncreatedContainer(p); w.obstacle != "" {
 		return w
 	}
-	if w := unfinishedInitContainer(p); w.obstacle != "" || kube.Started(p) {
+	if w := unfinishedInitContainer(p); w.obstacle != "" || inspect.Started(p) {
 		return w
 	}
 	node := e.nodes[p.Spec.NodeName]

@@ -9,23 +9,23 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/shell"
-	"github.com/pullpace/pace/pacer/kube"
 )
 
 // Workload is a StatefulSet, DaemonSet, Job or CronJob.
 type Workload struct {
-	kube.Owner
+	workload.Owner
 	Controller *metav1.OwnerReference // nil if no other object manages the workload
 	Pods       *corev1.PodSpec        // from its pod template
 }
 
 // indexWorkloads returns the workloads whose objects were read, including Deployments.
-func (s *Snapshot) indexWorkloads() map[kube.Owner]Workload {
-	index := map[kube.Owner]Workload{}
+func (s *Snapshot) indexWorkloads() map[workload.Owner]Workload {
+	index := map[workload.Owner]Workload{}
 	for i := range s.Deployments {
 		d := &s.Deployments[i]
-		owner := kube.Owner{Kind: "Deployment", Namespace: d.Namespace, Name: d.Name}
+		owner := workload.Owner{Kind: "Deployment", Namespace: d.Namespace, Name: d.Name}
 		index[owner] = Workload{owner, metav1.GetControllerOf(d), &d.Spec.Template.Spec}
 	}
 	for _, w := range s.Workloads {
@@ -57,9 +57,9 @@ var (
 )
 
 // workloadOf returns what a person edits to change a pod: the CronJob, for example, and not each of its Jobs.
-func (e *exam) workloadOf(p *corev1.Pod) kube.Owner {
-	owner := kube.OwnerOf(cmp.Or(e.keptFor(p), p))
-	if kind := kube.KindOf(owner.Kind); kind.Serves || kind.Replaces {
+func (e *exam) workloadOf(p *corev1.Pod) workload.Owner {
+	owner := workload.OwnerOf(cmp.Or(e.keptFor(p), p))
+	if kind := workload.KindOf(owner.Kind); kind.Serves || kind.Replaces {
 		return owner
 	}
 	if parent := e.parentOfJob(owner); parent != owner {
@@ -67,7 +67,7 @@ func (e *exam) workloadOf(p *corev1.Pod) kube.Owner {
 	}
 	for _, d := range definitionLabels {
 		if name := p.Labels[d.label]; name != "" {
-			return kube.Owner{Kind: d.kind, Namespace: p.Namespace, Name: name}
+			return workload.Owner{Kind: d.kind, Namespace: p.Namespace, Name: name}
 		}
 	}
 	if prefix := runPrefix(owner.Name); prefix != "" && owner.Kind != "Job" && owner.Kind != "Node" {
@@ -77,7 +77,7 @@ func (e *exam) workloadOf(p *corev1.Pod) kube.Owner {
 }
 
 // parentOfJob returns the object that created a Job, or else the workload itself.
-func (e *exam) parentOfJob(owner kube.Owner) kube.Owner {
+func (e *exam) parentOfJob(owner workload.Owner) workload.Owner {
 	job, read := e.workloads[owner]
 	switch {
 	case owner.Kind != "Job":
@@ -98,7 +98,7 @@ func (e *exam) podInScope(p *corev1.Pod) bool {
 
 // patchTemplate returns the command that merges fields into a workload's pod spec. It returns "" for kinds whose template is
 // immutable or in an unknown place.
-func patchTemplate(owner kube.Owner, fields string) string {
+func patchTemplate(owner workload.Owner, fields string) string {
 	patch := `{"spec":{"template":{"spec":{` + fields + `}}}}`
 	switch owner.Kind {
 	case "Deployment", "StatefulSet", "DaemonSet":
@@ -111,7 +111,7 @@ func patchTemplate(owner kube.Owner, fields string) string {
 }
 
 func revisionLabel(p *corev1.Pod) string {
-	return cmp.Or(kube.KindOf(kube.OwnerOf(p).Kind).HashLabel, appsv1.ControllerRevisionHashLabelKey)
+	return cmp.Or(workload.KindOf(workload.OwnerOf(p).Kind).HashLabel, appsv1.ControllerRevisionHashLabelKey)
 }
 
 // recreateCommand returns the command that replaces a pod and its siblings if they have still not started. It returns "" if
@@ -120,7 +120,7 @@ func recreateCommand(p *corev1.Pod) string {
 	if p == nil || p.Status.Phase != corev1.PodPending {
 		return ""
 	}
-	kind := kube.KindOf(kube.OwnerOf(p).Kind)
+	kind := workload.KindOf(workload.OwnerOf(p).Kind)
 	if !kind.Serves && !kind.Replaces {
 		return ""
 	}

@@ -18,10 +18,11 @@ import (
 	"k8s.io/client-go/tools/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/informer"
 	"github.com/pullpace/pace/plugin/view"
@@ -70,7 +71,7 @@ func (w World) State(now time.Time) view.Rollout {
 		Namespace: d.Namespace, Workload: cluster.WorkloadOf(d).String(), At: now,
 		Replicas: cluster.Replicas(d), Ready: d.Status.ReadyReplicas, Accounts: w.Accounts, Steps: w.Steps, HeldDeletion: w.HeldDeletion,
 	}
-	if _, unavailable := kube.Bounds(d); d.Spec.Strategy.Type != appsv1.RecreateDeploymentStrategyType {
+	if _, unavailable := workload.Bounds(d); d.Spec.Strategy.Type != appsv1.RecreateDeploymentStrategyType {
 		r.Least = r.Replicas - unavailable
 	}
 	if current != nil {
@@ -123,7 +124,7 @@ func (w World) unobserved() bool {
 		return false
 	}
 	current, _ := cluster.Current(d, w.Sets)
-	return current == nil || !kube.SameTemplate(d, &current.Spec.Template)
+	return current == nil || !workload.SameTemplate(d, &current.Spec.Template)
 }
 
 // countPods counts the pods by their state. Of the held ones it keeps the most frequent reason, the latest end and the
@@ -159,12 +160,12 @@ func (w World) countPods(r *view.Rollout, current *appsv1.ReplicaSet) {
 			r.New.Ready++
 		default:
 			r.New.Pulling++
-			failing := kube.Failing(pod)
+			failing := inspect.Failing(pod)
 			if len(failing) > 0 {
 				r.Errors.Pull++
 				r.Errors.Words = cmp.Or(r.Errors.Words, failing[0].Message)
 			}
-			if slices.ContainsFunc(failing, func(f kube.PullFailure) bool { return f.Class == feedback.Throttled }) {
+			if slices.ContainsFunc(failing, func(f inspect.PullFailure) bool { return f.Class == feedback.Throttled }) {
 				r.Errors.Throttled++
 			}
 		}
@@ -239,7 +240,7 @@ func Start(ctx context.Context, c client.WithWatch, d *appsv1.Deployment) (*Watc
 
 // StartArgo is Start for an Argo Rollout. It also watches AnalysisRuns.
 func StartArgo(ctx context.Context, c client.WithWatch, a *cluster.Argo) (*Watch, error) {
-	return (&Watch{argo: a}).start(ctx, c, a.AsDeployment(), kube.NewRollouts(), kube.NewRuns())
+	return (&Watch{argo: a}).start(ctx, c, a.AsDeployment(), workload.NewRollouts(), workload.NewRuns())
 }
 
 // start watches objects of the kind workload, ReplicaSets, pods and the kinds in more.

@@ -14,12 +14,13 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/redact"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/kube/pulled"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/draft"
@@ -70,8 +71,8 @@ func (r *Recorder) Pod(now time.Time, p *corev1.Pod) {
 	known := r.pods[p.UID]
 	if known == nil {
 		known = &trace.Pod{Namespace: p.Namespace, Name: p.Name, Created: now, Held: gate.Gated(p)}
-		known.Images = view.Each(kube.Pulls(&p.Spec), func(pull kube.Pull) string { return string(pull.Image) })
-		if owner := kube.OwnerOf(p); owner.Kind != "Pod" {
+		known.Images = view.Each(inspect.Pulls(&p.Spec), func(pull inspect.Pull) string { return string(pull.Image) })
+		if owner := workload.OwnerOf(p); owner.Kind != "Pod" {
 			known.Workload = owner.Kind + "/" + owner.Name
 		}
 		r.pods[p.UID] = known
@@ -104,11 +105,11 @@ func (r *Recorder) addEvent(now time.Time, p *trace.Pod, e *corev1.Event) {
 		return // it is no news: a watch that begins anew sends old Events again
 	}
 	r.counts[e.UID] = max(e.Count, 1)
-	image, failed := kube.FailedPull(e.Reason, e.Message)
+	image, failed := inspect.FailedPull(e.Reason, e.Message)
 	report, succeeded := pulled.Read(e)
 	switch {
 	case e.Reason == "Pulling":
-		if pull := pullOf(p, kube.Quoted(e.Message, `"`)); pull.Began.IsZero() {
+		if pull := pullOf(p, inspect.Quoted(e.Message, `"`)); pull.Began.IsZero() {
 			pull.Began = now
 		}
 	case succeeded:
@@ -128,7 +129,7 @@ func pullOf(p *trace.Pod, image string) *trace.Pull {
 	if image == "" {
 		return &trace.Pull{} // the Event does not name the image: ignore it
 	}
-	if known, _, ok := kube.NormalImage(image); ok {
+	if known, _, ok := inspect.NormalImage(image); ok {
 		image = string(known)
 	} else {
 		image = redact.Value(image) // it may be invalid because it has credentials

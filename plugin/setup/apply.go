@@ -14,7 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/view"
 )
@@ -88,10 +88,10 @@ func AwaitReady(ctx context.Context, c client.Reader, key client.ObjectKey, prog
 			return true, nil
 		}
 		failing, err := cluster.List(ctx, c, "pods", &corev1.PodList{}, func(p *corev1.Pod) bool {
-			return len(kube.Failing(p)) > 0 && p.Spec.Containers[0].Image == d.Spec.Template.Spec.Containers[0].Image
+			return len(inspect.Failing(p)) > 0 && p.Spec.Containers[0].Image == d.Spec.Template.Spec.Containers[0].Image
 		}, client.InNamespace(key.Namespace), client.MatchingLabels(d.Spec.Selector.MatchLabels))
 		if len(failing) > 0 {
-			f := kube.Failing(&failing[0])[0]
+			f := inspect.Failing(&failing[0])[0]
 			state += fmt.Sprintf("; %s cannot be pulled: %s; copy it to a registry that nodes can reach, and pass --image-registry", f.Image, f.Message)
 			if f.OfWorkload() {
 				return false, errors.New("waiting will not fix this")

@@ -12,10 +12,11 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/capture"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/view"
@@ -100,7 +101,7 @@ func (b *blockerSearch) addRollouts(ctx context.Context) error {
 	err = cluster.Unseen(err, &b.blockers.Unknown, "whether Rollouts use Pace's analysis step, because you lack the permission to list ClusterAnalysisTemplates")
 	for _, t := range templates {
 		used := fmt.Sprintf(`"templateName":%q`, t.GetName())
-		err := b.eachMention(ctx, gateTemplates.GroupVersion().WithKind(kube.RolloutKind), used, func(obj *unstructured.Unstructured) {
+		err := b.eachMention(ctx, gateTemplates.GroupVersion().WithKind(workload.RolloutKind), used, func(obj *unstructured.Unstructured) {
 			b.add(fmt.Sprintf("rollout %s/%s uses Pace's analysis template %s, so without Pace it would wait forever", obj.GetNamespace(), obj.GetName(), t.GetName()),
 				fmt.Sprintf("remove the analysis step %s: %s", t.GetName(), shell.Command("kubectl edit rollout %s -n %s", obj.GetName(), obj.GetNamespace())))
 		})
@@ -130,7 +131,7 @@ func (b *blockerSearch) addRegisteredNodes() {
 	for i := range b.nodes {
 		n := &b.nodes[i]
 		_, ours := n.Annotations[v1alpha1.AnnotationHoldUntil]
-		pool := n.Labels[kube.LabelNodePool]
+		pool := n.Labels[inspect.LabelNodePool]
 		declared := pool != "" && slices.ContainsFunc(b.blockers.Blocked, func(why string) bool { return strings.HasPrefix(why, "NodePool "+pool+" ") })
 		if !ours && !declared && gate.NodeHeld(n) {
 			names = append(names, n.Name)

@@ -13,8 +13,9 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/view"
 )
@@ -27,14 +28,14 @@ type Census struct {
 
 // hostCount counts what pulls from one registry.
 type hostCount struct {
-	kube.RegistryUse
+	ruleset.RegistryUse
 	images, nodes sets.Set[string]
 	answered      bool // a node had an answer from there
 }
 
 // Add counts a pod. It skips pods that have finished, since those never pull again, and Pace's own, which never wait.
 func (c *Census) Add(pod *corev1.Pod) {
-	if kube.Finished(pod) || pod.Namespace == v1alpha1.Namespace {
+	if inspect.Finished(pod) || pod.Namespace == v1alpha1.Namespace {
 		return
 	}
 	c.Pods++
@@ -42,7 +43,7 @@ func (c *Census) Add(pod *corev1.Pod) {
 		c.hosts = map[string]hostCount{}
 	}
 	counted := sets.New[string]()
-	for _, pull := range kube.Pulls(&pod.Spec) {
+	for _, pull := range inspect.Pulls(&pod.Spec) {
 		count, known := c.hosts[pull.Host]
 		if !known {
 			count = hostCount{images: sets.New[string](), nodes: sets.New[string]()}
@@ -61,7 +62,7 @@ func (c *Census) Add(pod *corev1.Pod) {
 // answered reports whether a registry served a pod, or refused it for its rate. Whoever may make pods may name any other
 // address, and Pace must not ask there.
 func answered(pod *corev1.Pod, host string) bool {
-	for _, f := range kube.Failing(pod) {
+	for _, f := range inspect.Failing(pod) {
 		if f.Host == host {
 			return f.ThrottledBy(host)
 		}
@@ -69,7 +70,7 @@ func answered(pod *corev1.Pod, host string) bool {
 	if len(pod.Status.ContainerStatuses) == 0 { // such as the template of a rollout that the user starts
 		return pod.Status.Phase != corev1.PodPending
 	}
-	return kube.ServedBy(pod, host)
+	return inspect.ServedBy(pod, host)
 }
 
 // Unread returns the counts of all registries, for a cluster without Pace: nobody reads their limits there.
@@ -84,19 +85,19 @@ func (c *Census) Registries() int { return len(c.hosts) }
 
 // Known and Proposal are earlier names of types in package kube.
 type (
-	Known    = kube.Known
-	Proposal = kube.Proposal
+	Known    = ruleset.Known
+	Proposal = ruleset.Proposal
 )
 
 // Propose returns a PullBudget for each registry that has none and that answered a node.
-func (c *Census) Propose(known kube.Known) (proposals []kube.Proposal, notes []string) {
-	uses := map[string]*kube.RegistryUse{}
+func (c *Census) Propose(known ruleset.Known) (proposals []ruleset.Proposal, notes []string) {
+	uses := map[string]*ruleset.RegistryUse{}
 	for host, count := range c.hosts {
 		if count.answered {
 			uses[host] = &count.RegistryUse
 		}
 	}
-	return kube.Propose(uses, known)
+	return ruleset.Propose(uses, known)
 }
 
 // Count counts the pods of the cluster.

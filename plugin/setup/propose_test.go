@@ -9,8 +9,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/kube"
 )
 
 func runningPod(secrets []string, images ...string) *corev1.Pod {
@@ -35,7 +35,7 @@ func TestPropose(t *testing.T) {
 	own.Namespace = v1alpha1.Namespace
 	tests := map[string]struct {
 		pods  []*corev1.Pod
-		known kube.Known
+		known ruleset.Known
 		want  []string
 		notes int
 	}{
@@ -48,11 +48,11 @@ func TestPropose(t *testing.T) {
 		},
 		"a host has one, under another name": {
 			pods:  []*corev1.Pod{runningPod(nil, "nginx", "mirror.corp/x")},
-			known: kube.Known{Budgets: []v1alpha1.PullBudget{existing("hub", v1alpha1.PullBudgetSpec{Registry: "index.docker.io", UpstreamOf: []string{"mirror.corp"}})}},
+			known: ruleset.Known{Budgets: []v1alpha1.PullBudget{existing("hub", v1alpha1.PullBudgetSpec{Registry: "index.docker.io", UpstreamOf: []string{"mirror.corp"}})}},
 		},
 		"a name is taken": {
 			pods:  []*corev1.Pod{runningPod(nil, "ghcr.io/a/b")},
-			known: kube.Known{Budgets: []v1alpha1.PullBudget{existing("ghcr", v1alpha1.PullBudgetSpec{Registry: "other.example"})}},
+			known: ruleset.Known{Budgets: []v1alpha1.PullBudget{existing("ghcr", v1alpha1.PullBudgetSpec{Registry: "other.example"})}},
 			want:  []string{"ghcr-2 ghcr.io 1"},
 		},
 		"only Pace pulls from it": {pods: []*corev1.Pod{own}},
@@ -65,12 +65,12 @@ func TestPropose(t *testing.T) {
 		},
 		"a pull secret that Pace has": {
 			pods:  []*corev1.Pod{runningPod([]string{"hub"}, "nginx"), runningPod([]string{"hub"}, "ghcr.io/a/b"), runningPod(nil, "nginx")},
-			known: kube.Known{Secrets: []string{"hub"}},
+			known: ruleset.Known{Secrets: []string{"hub"}},
 			want:  []string{"docker-hub docker.io 2", "docker-hub-hub docker.io Credentials hub 1", "ghcr ghcr.io 1"},
 		},
 		"a pull secret that has its budget": {
 			pods: []*corev1.Pod{runningPod([]string{"hub"}, "nginx")},
-			known: kube.Known{Budgets: []v1alpha1.PullBudget{
+			known: ruleset.Known{Budgets: []v1alpha1.PullBudget{
 				existing("hub", v1alpha1.PullBudgetSpec{Registry: "docker.io", Match: &v1alpha1.BudgetMatch{PullSecretNames: []string{"hub"}}})}},
 		},
 		"junk": {pods: []*corev1.Pod{runningPod(nil, "::", "UPPER/case:::1")}},
@@ -116,7 +116,7 @@ func TestAProposalSaysWhatComesOfALimitThatNobodyTells(t *testing.T) {
 	} {
 		var c Census
 		c.Add(runningPod([]string{"login"}, host+"/acme/api"))
-		proposals, _ := c.Propose(kube.Known{})
+		proposals, _ := c.Propose(ruleset.Known{})
 		if got := proposals[0].Why; !strings.Contains(got, want) || (got == "") != (want == "") {
 			t.Errorf("%s: proposed because %q, want %q", host, got, want)
 		}

@@ -18,12 +18,12 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/manifests"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/view"
 )
@@ -83,7 +83,7 @@ func Delete(ctx context.Context, c client.Client, objects []*unstructured.Unstru
 
 // DropPrePulls deletes the pods that only bring images to nodes. Nobody waits for them.
 func DropPrePulls(ctx context.Context, c client.Client) error {
-	pods, err := cluster.List(ctx, c, "pre-pull pods", &corev1.PodList{}, kube.OnlyPulls, client.HasLabels{v1alpha1.LabelPrePull})
+	pods, err := cluster.List(ctx, c, "pre-pull pods", &corev1.PodList{}, inspect.OnlyPulls, client.HasLabels{v1alpha1.LabelPrePull})
 	if err != nil {
 		return err
 	}
@@ -264,7 +264,7 @@ func (d *Drip) Step(ctx context.Context, sum *view.Uninstall) (int, error) {
 		if err := d.Client.Get(ctx, key, &pod); client.IgnoreNotFound(err) != nil {
 			return len(held), err
 		}
-		if slices.ContainsFunc(kube.Failing(&pod), func(f kube.PullFailure) bool { return f.Class == feedback.Throttled }) {
+		if slices.ContainsFunc(inspect.Failing(&pod), func(f inspect.PullFailure) bool { return f.Class == feedback.Throttled }) {
 			return len(held), nil
 		}
 	}
@@ -311,7 +311,7 @@ func madeByPace(ctx context.Context, c client.Reader, kind schema.GroupVersionKi
 
 // ResumeDisruption lets Karpenter replace nodes again. It returns the number of NodePools in which Pace had stopped that.
 func ResumeDisruption(ctx context.Context, c client.Client) (int, error) {
-	pools, err := cluster.Objects(ctx, c, kube.NodePoolKind())
+	pools, err := cluster.Objects(ctx, c, inspect.NodePoolKind())
 	resumed := 0
 	for i := range pools {
 		pool := &pools[i]

@@ -7,12 +7,12 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -86,7 +86,7 @@ func (r *round) awaitsPrePulls(step *Step, prePulls []*v1alpha1.PrePull, missing
 
 // bringAll reports whether PrePulls have all images of a pod.
 func bringAll(prePulls []*v1alpha1.PrePull, pod *corev1.Pod) bool {
-	for _, pull := range kube.Pulls(&pod.Spec) {
+	for _, pull := range inspect.Pulls(&pod.Spec) {
 		brings := func(p *v1alpha1.PrePull) bool {
 			return p.Namespace == pod.Namespace &&
 				slices.ContainsFunc(p.Spec.Images, func(i v1alpha1.PrePullImage) bool { return i.Image == string(pull.Image) })

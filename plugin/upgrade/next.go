@@ -18,9 +18,10 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/utils/ptr"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/view"
 )
@@ -63,7 +64,7 @@ type Step struct {
 func Next(c Cluster) []Step {
 	r := &round{Cluster: c, placer: newPlacer(&c), moving: map[string][]*corev1.Pod{}, draining: map[string]bool{}}
 	for i := range c.Pods {
-		if pod := &c.Pods[i]; kube.Moves(pod) && pod.DeletionTimestamp == nil {
+		if pod := &c.Pods[i]; workload.Moves(pod) && pod.DeletionTimestamp == nil {
 			r.moving[pod.Spec.NodeName] = append(r.moving[pod.Spec.NodeName], pod)
 		}
 	}
@@ -113,7 +114,7 @@ func (r *round) goOn(step *Step) {
 		step.State = view.NodeDraining
 	case len(pods) == 0:
 		step.State, step.Drop = view.NodeEmpty, prePulls
-		if slices.ContainsFunc(r.Pods, func(p corev1.Pod) bool { return p.Spec.NodeName == step.Name && kube.Moves(&p) }) {
+		if slices.ContainsFunc(r.Pods, func(p corev1.Pod) bool { return p.Spec.NodeName == step.Name && workload.Moves(&p) }) {
 			step.State, step.Why = view.NodeDraining, "its last pods are terminating"
 		}
 	case r.draining[step.Name]:
@@ -141,7 +142,7 @@ func (r *round) drain(step *Step) {
 			step.State, step.Why = view.NodeWaiting, fmt.Sprintf("pod %s/%s has to finish first. Delete it if you cannot wait", pod.Namespace, pod.Name)
 			return
 		}
-		if protection := kube.ProtectionFromDrain(pod); protection != "" {
+		if protection := inspect.ProtectionFromDrain(pod); protection != "" {
 			step.State = view.NodeWaiting
 			step.Why = fmt.Sprintf("pod %s/%s is protected by %s. Delete the pod or remove the annotation to continue", pod.Namespace, pod.Name, protection)
 			return
@@ -237,13 +238,13 @@ const settlesWithin = 10 * time.Minute
 // could stop all of its pods.
 func (r *round) unprotected(node string) string {
 	for _, pod := range r.moving[node] {
-		owner := kube.OwnerOf(pod)
+		owner := workload.OwnerOf(pod)
 		if r.budgetOf(pod) != nil {
 			continue
 		}
 		for i := range r.Pods {
 			other := &r.Pods[i]
-			if other.Spec.NodeName == node || !kube.Moves(other) || other.DeletionTimestamp != nil || kube.OwnerOf(other) != owner {
+			if other.Spec.NodeName == node || !workload.Moves(other) || other.DeletionTimestamp != nil || workload.OwnerOf(other) != owner {
 				continue
 			}
 			starts := !cluster.Ready(other) && r.Now.Sub(other.CreationTimestamp.Time) < settlesWithin

@@ -7,16 +7,17 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/pullpace/pace/internal/kube/estimate"
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/view"
 )
 
 // placer finds where pods of old nodes can go. Each pod that got a place takes room from the next ones.
 type placer struct {
-	fleet     *kube.Fleet
+	fleet     *estimate.Fleet
 	nodes     map[string]*corev1.Node // that are not old
 	hostnames sets.Set[string]        // of those nodes
 	zones     map[string]string       // of all nodes
@@ -24,7 +25,7 @@ type placer struct {
 }
 
 func newPlacer(c *Cluster) *placer {
-	r := &placer{fleet: kube.FleetOf(c.Nodes, c.Pods), nodes: map[string]*corev1.Node{}, hostnames: sets.New[string](), zones: map[string]string{}, pool: c.Pool}
+	r := &placer{fleet: estimate.FleetOf(c.Nodes, c.Pods), nodes: map[string]*corev1.Node{}, hostnames: sets.New[string](), zones: map[string]string{}, pool: c.Pool}
 	for i := range c.Nodes {
 		n := &c.Nodes[i]
 		r.zones[n.Name] = n.Labels[corev1.LabelTopologyZone]
@@ -51,11 +52,11 @@ func (r *placer) placeAll(pods []*corev1.Pod, preferred []string) (missing []lac
 		place, moved := r.place(pod, preferred)
 		if place == nil {
 			for _, p := range placed {
-				r.fleet.PodGone(kube.PodID(p))
+				r.fleet.PodGone(inspect.PodID(p))
 			}
 			return nil, pod
 		}
-		if !place.Has && kube.Started(pod) { // an image that cannot be pulled here cannot be pulled there either
+		if !place.Has && inspect.Started(pod) { // an image that cannot be pulled here cannot be pulled there either
 			missing = append(missing, lack{pod, place.Hostname})
 		}
 		placed, preferred = append(placed, moved), append(preferred, place.Hostname)
@@ -65,12 +66,12 @@ func (r *placer) placeAll(pods []*corev1.Pod, preferred []string) (missing []lac
 
 // place finds a place for a pod, and takes its room there. It prefers the node that the controller chose, then some hostnames, then
 // the zone of the pod's node, where its volumes are, then the pool, then the emptiest node. moved is the pod at its new place.
-func (r *placer) place(pod *corev1.Pod, preferred []string) (best *kube.Place, moved *corev1.Pod) {
+func (r *placer) place(pod *corev1.Pod, preferred []string) (best *estimate.Place, moved *corev1.Pod) {
 	moved = pod.DeepCopy()
 	moved.UID += "-moved"
-	moved.Spec = *kube.MovedSpec(moved)
+	moved.Spec = *inspect.MovedSpec(moved)
 	mark, marked := drainMark(pod)
-	rank := func(p kube.Place) int {
+	rank := func(p estimate.Place) int {
 		points := 0
 		if marked && p.Node == mark.Node {
 			points += 8
@@ -86,11 +87,11 @@ func (r *placer) place(pod *corev1.Pod, preferred []string) (best *kube.Place, m
 		}
 		return points
 	}
-	places := slices.DeleteFunc(r.fleet.Places(&moved.Spec), func(p kube.Place) bool { return r.nodes[p.Node] == nil || p.Barred || p.Takes == 0 })
+	places := slices.DeleteFunc(r.fleet.Places(&moved.Spec), func(p estimate.Place) bool { return r.nodes[p.Node] == nil || p.Barred || p.Takes == 0 })
 	if len(places) == 0 {
 		return nil, nil
 	}
-	targets := view.Each(places, func(p kube.Place) pullfirst.Target { return pullfirst.Target{Preference: rank(p), Room: p.Takes} })
+	targets := view.Each(places, func(p estimate.Place) pullfirst.Target { return pullfirst.Target{Preference: rank(p), Room: p.Takes} })
 	first := places[pullfirst.Move{Risk: pullfirst.Requested}.Choose(targets)]
 	moved.Spec.NodeName = first.Node
 	r.fleet.Pod(moved)
@@ -110,15 +111,15 @@ func prePullsOf(node *corev1.Node, missing []lack) (out []*v1alpha1.PrePull) {
 		to := target{l.pod.Namespace, l.hostname}
 		order = view.AppendNew(order, to)
 		secrets[to] = view.AppendNew(secrets[to], l.pod.Spec.ImagePullSecrets...)
-		for _, pull := range kube.Pulls(&l.pod.Spec) {
+		for _, pull := range inspect.Pulls(&l.pod.Spec) {
 			images[to] = view.AppendNew(images[to], string(pull.Image))
 		}
 	}
 	for _, to := range order {
 		for some := range slices.Chunk(images[to], maxImages) {
 			p := &v1alpha1.PrePull{}
-			p.SetGroupVersionKind(v1alpha1.GroupVersion().WithKind(kube.PrePullKind))
-			p.Namespace, p.Name = to.namespace, "upgrade-"+kube.Digest([]any{node.UID, to.hostname, some})
+			p.SetGroupVersionKind(v1alpha1.GroupVersion().WithKind(inspect.PrePullKind))
+			p.Namespace, p.Name = to.namespace, "upgrade-"+inspect.Digest([]any{node.UID, to.hostname, some})
 			p.OwnerReferences = []metav1.OwnerReference{{APIVersion: "v1", Kind: "Node", Name: node.Name, UID: node.UID}}
 			p.Spec.NodeSelector = map[string]string{corev1.LabelHostname: to.hostname}
 			p.Spec.Tolerations = []corev1.Toleration{{Operator: corev1.TolerationOpExists}}

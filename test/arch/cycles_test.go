@@ -16,9 +16,9 @@ import (
 	"testing"
 )
 
-func TestFilesOfKubeOnlyUseThoseBelow(t *testing.T) {
+func TestFilesOfTheTrackerOnlyUseThoseBelow(t *testing.T) {
 	t.Parallel()
-	checkFloors(t, "pacer/kube")
+	checkFloors(t, "internal/kube/tracking")
 }
 
 func TestFilesOfTheEngineOnlyUseThoseBelow(t *testing.T) {

@@ -23,27 +23,28 @@ func layers() []layer {
 		{"pacer/gate", []string{"pacer/api"}, "the failsafe removes gates too, and must not depend on the decision code"},
 		{"pacer/heartbeat", []string{"pacer/api"}, "the failsafe reads signs of life too, and must not depend on the decision code"},
 		{"pacer/intake", []string{"pacer/core"}, "the controller and the simulator both use it, so it depends on neither"},
-		{"pacer/kube", []string{"pacer/core", "pacer/api", "pacer/gate", "pacer/intake"}, "it converts between cluster objects and core, and needs the API types that select them"},
+		{"internal/kube", []string{"pacer/core", "pacer/api", "pacer/gate", "pacer/intake", "pacer/kube/pulled"}, "it converts between cluster objects and core, and needs the API types that select them"},
+		{"pacer/kube", []string{"internal/kube", "pacer/core", "pacer/api", "pacer/intake"}, "it only forwards"},
 		{"pacer/shadow", []string{"pacer/core"}, "only the engine decides, also for policies that only watch"},
 		{"pacer/registry", []string{"pacer/core", "pacer/wording"}, "a probe needs a registry and no cluster"},
 		{"pacer/proof", []string{"pacer/api"}, "the controller and the plugin share it, and no decision depends on it"},
 		{"pacer/probe", []string{"pacer/core", "pacer/registry", "pacer/wording"}, "the pod that asks from an egress group needs only the registry, not what is paced"},
 		{"pacer/failsafe", []string{"pacer/api", "pacer/gate", "pacer/heartbeat"},
 			"it starts pods when the controller is gone, perhaps because the decision code is broken, so it must not depend on that"},
-		{"pacer/internal/dryrun", []string{"pacer/api", "pacer/kube"}, "the webhook and the controller both ask what a replacement will be"},
+		{"pacer/internal/dryrun", []string{"pacer/api", "internal/kube"}, "the webhook and the controller both ask what a replacement will be"},
 		{"pacer/internal/marks", []string{"pacer/api", "pacer/gate"}, "the webhook and the controller both write the marks of kept pods"},
 		{"pacer/internal/access", nil, "the API server decides who may read an endpoint, whatever that serves"},
 		{"pacer/tape", []string{"pacer/core"}, "it records calls of the engine, whoever makes them"},
-		{"pacer/metrics", []string{"pacer/core", "pacer/api", "pacer/kube", "pacer/proof", "pacer/shadow"}, "all that count things import it, so it imports none of them"},
-		{"pacer/readings", []string{"pacer/core", "pacer/api", "pacer/kube", "pacer/probe", "pacer/registry"}, "the controller tells it what to ask"},
-		{"pacer/status", []string{"pacer/core", "pacer/api", "pacer/gate", "pacer/internal/access", "pacer/kube", "pacer/metrics", "pacer/proof", "pacer/shadow", "pacer/wording"},
+		{"pacer/metrics", []string{"pacer/core", "pacer/api", "internal/kube", "pacer/proof", "pacer/shadow"}, "all that count things import it, so it imports none of them"},
+		{"pacer/readings", []string{"pacer/core", "pacer/api", "internal/kube", "pacer/probe", "pacer/registry"}, "the controller tells it what to ask"},
+		{"pacer/status", []string{"pacer/core", "pacer/api", "pacer/gate", "pacer/internal/access", "internal/kube", "pacer/metrics", "pacer/proof", "pacer/shadow", "pacer/wording"},
 			"the controller hands it the result of a turn to write down"},
-		{"pacer/webhook", []string{"pacer/core", "pacer/api", "pacer/gate", "pacer/heartbeat", "pacer/intake", "pacer/internal/dryrun", "pacer/internal/marks", "pacer/kube", "pacer/proof", "pacer/wording"},
+		{"pacer/webhook", []string{"pacer/core", "pacer/api", "pacer/gate", "pacer/heartbeat", "pacer/intake", "pacer/internal/dryrun", "pacer/internal/marks", "internal/kube", "pacer/proof", "pacer/wording"},
 			"every replica answers admission, also those that take no turns"},
-		{"pacer/prepull", []string{"pacer/core", "pacer/api", "pacer/gate", "pacer/intake", "pacer/kube", "pacer/wording"}, "it pulls images with pods, which the engine starts like all others"},
-		{"pacer/argo", []string{"pacer/core", "pacer/intake", "pacer/kube", "pacer/wording"}, "every replica answers for steps of Rollouts, from the result of the last turn"},
+		{"pacer/prepull", []string{"pacer/core", "pacer/api", "pacer/gate", "pacer/intake", "internal/kube", "pacer/wording"}, "it pulls images with pods, which the engine starts like all others"},
+		{"pacer/argo", []string{"pacer/core", "pacer/intake", "internal/kube", "pacer/wording"}, "every replica answers for steps of Rollouts, from the result of the last turn"},
 		{"pacer/wording", []string{"pacer/core"}, "it makes texts from Reasons and holds, without cluster objects"},
-		{"pacer/controller", []string{"pacer"}, "it puts all parts of the controller together"},
+		{"pacer/controller", []string{"pacer", "internal/kube"}, "it puts all parts of the controller together"},
 		{"pacer/program", []string{"pacer/controller", "pacer/failsafe", "pacer/probe", "pacer/registry"}, "it starts the parts that run in a cluster, and the plugin brings it there"},
 		{"simulate/kernel", nil, "it is an event queue and needs no registries"},
 		{"simulate/report", nil, "scenarios and the plugin both use it, so it depends on neither"},
@@ -51,7 +52,7 @@ func layers() []layer {
 		{"simulate", []string{"pacer/core", "pacer/api", "pacer/intake", "internal/pullfirst"}, "the simulator uses the same engine as the controller, and no cluster"},
 		{"plugin/view", []string{"simulate/report", "simulate/search", "pacer/core", "pacer/heartbeat", "pacer/wording"},
 			"a view turns a model into text: results of simulations are models, and signs of life and times read as in the controller"},
-		{"plugin", []string{"simulate", "pacer/core", "pacer/kube", "pacer/api", "pacer/gate", "pacer/registry", "pacer/proof", "pacer/wording", "manifests", "docs"},
+		{"plugin", []string{"simulate", "pacer/core", "internal/kube", "pacer/kube/pulled", "pacer/api", "pacer/gate", "pacer/registry", "pacer/proof", "pacer/wording", "manifests", "docs"},
 			"the plugin talks to the API server, not to the controller's code"},
 		{"release", []string{"plugin", "manifests"}, "a release is built from the sources, with the manifests that the plugin installs"},
 		{"cmd", []string{"plugin", "pacer/program"}, "commands only put packages together"},
@@ -61,7 +62,7 @@ func layers() []layer {
 		{"manifests", nil, "embedded files"},
 		{"docs/reference", []string{"test/pages"}, "the pages that test/pages writes from the code"},
 		{"docs", []string{"pacer", "plugin", "simulate", "manifests"}, "programs embed some pages, and tests run the examples in others"},
-		{"test", []string{"cmd", "plugin", "pacer", "simulate", "manifests", "release", "docs"}, "tests may use everything"},
+		{"test", []string{"internal/kube", "cmd", "plugin", "pacer", "simulate", "manifests", "release", "docs"}, "tests may use everything"},
 	}
 }
 
@@ -89,7 +90,7 @@ func TestPackagesImportOnlyWhatTheirLayerMay(t *testing.T) {
 		seen[l.folder] = true
 		for _, path := range p.Imports {
 			folder, internal := strings.CutPrefix(path, module+"/")
-			if within(folder, "internal") && !within(p.folder(), pureFolders...) {
+			if within(folder, "internal") && !within(folder, "internal/kube") && !within(p.folder(), pureFolders...) {
 				continue
 			}
 			if internal && !within(folder, append(l.allowed, l.folder)...) {
@@ -161,10 +162,11 @@ func bans() []ban {
 		{path: "math/rand", tests: true, why: "it is seeded globally; math/rand/v2 with a source of its own repeats"},
 		{path: "io/ioutil", tests: true, why: "os and io have it all"},
 		{path: "net/http/pprof", why: "it registers itself on a global mux"},
+		{path: module + "/pacer/kube", tests: true, why: "it forwards to internal/kube for the programs of others"},
 		{path: "expvar", why: "it registers itself on a global mux"},
 		{path: module + "/internal/registries", folders: []string{"pacer/registry", "pacer/probe", "pacer/readings"}, why: "a new alias must never widen where credentials go"},
 		{path: "k8s.io/client-go/kubernetes", folders: []string{"plugin/view", "simulate"}, why: "views and the simulator need no cluster"},
-		{path: "k8s.io/api/core/v1", folders: []string{"plugin/view", "pacer/registry", "simulate"}, why: "only pacer/kube and those that act on objects know them"},
+		{path: "k8s.io/api/core/v1", folders: []string{"plugin/view", "pacer/registry", "simulate"}, why: "only internal/kube and those that act on objects know them"},
 	}
 }
 

@@ -22,6 +22,10 @@ func boxName(folder string) string {
 	switch {
 	case folder == "pacer/core":
 		return ""
+	case within(folder, "pacer/kube", "internal/kube/internal", "internal/kube/kubetest"):
+		return ""
+	case within(folder, "internal/kube"):
+		return folder
 	case within(folder, "pacer/core"):
 		return strings.TrimPrefix(folder, "pacer/")
 	case within(folder, "pacer"):

@@ -11,8 +11,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/tracking"
 	"github.com/pullpace/pace/pacer/core/engine"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/simulate/model"
 	"github.com/pullpace/pace/simulate/scenario"
 )
@@ -70,7 +71,7 @@ func (a *autoscalers) follow(id model.PoolID) {
 }
 
 // listNodePools passes the NodePools to a new tracker.
-func (a *autoscalers) listNodePools(tracker *kube.Tracker) (events []engine.Event) {
+func (a *autoscalers) listNodePools(tracker *tracking.Tracker) (events []engine.Event) {
 	for _, pool := range a.world.Spec().NodePools {
 		if scalesBy(&pool, scenario.Karpenter) {
 			events = append(events, tracker.NodePool(clock(a.world.Now()), nodePoolObject(&pool))...)
@@ -94,7 +95,7 @@ func (c *cluster) watchClaims() (events []engine.Event) {
 }
 
 // readStatus passes the status of cluster-autoscaler to the tracker, if a read is due.
-func (a *autoscalers) readStatus(tracker *kube.Tracker) []engine.Event {
+func (a *autoscalers) readStatus(tracker *tracking.Tracker) []engine.Event {
 	if a.statusDue < 0 || a.world.Now() < a.statusDue {
 		return nil
 	}
@@ -103,14 +104,14 @@ func (a *autoscalers) readStatus(tracker *kube.Tracker) []engine.Event {
 	if status == nil {
 		return nil
 	}
-	return tracker.AutoscalerStatus(clock(a.world.Now()), kube.AutoscalerStatusOf(status))
+	return tracker.AutoscalerStatus(clock(a.world.Now()), inspect.AutoscalerStatusOf(status))
 }
 
 // poolLabels returns the labels that all nodes of a pool have.
 func poolLabels(pool *scenario.NodePool) map[string]string {
 	labels := map[string]string{"eks.amazonaws.com/nodegroup": pool.Name}
 	if scalesBy(pool, scenario.Karpenter) {
-		labels = map[string]string{kube.LabelNodePool: pool.Name}
+		labels = map[string]string{inspect.LabelNodePool: pool.Name}
 	}
 	for key, values := range pool.Labels {
 		labels[key] = values[0]
@@ -128,7 +129,7 @@ func nodePoolObject(pool *scenario.NodePool) *unstructured.Unstructured {
 		"limits":   map[string]any{"nodes": strconv.Itoa(pool.Autoscaler.Max)},
 		"template": map[string]any{"spec": map[string]any{"requirements": requirements}},
 	}}}
-	out.SetGroupVersionKind(kube.NodePoolKind())
+	out.SetGroupVersionKind(inspect.NodePoolKind())
 	out.SetName(pool.Name)
 	return out
 }
@@ -149,7 +150,7 @@ func nodeClaimObject(pool *scenario.NodePool, name, zone string) *unstructured.U
 	}}}
 	labels := poolLabels(pool)
 	labels[corev1.LabelTopologyZone] = zone
-	out.SetGroupVersionKind(kube.NodeClaimKind())
+	out.SetGroupVersionKind(inspect.NodeClaimKind())
 	out.SetName(name)
 	out.SetLabels(labels)
 	return out

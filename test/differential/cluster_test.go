@@ -6,9 +6,11 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/ruleset"
+	"github.com/pullpace/pace/internal/kube/tracking"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/simulate/model"
 	"github.com/pullpace/pace/simulate/scenario"
 )
@@ -16,9 +18,9 @@ import (
 // cluster is a simulated world as Kubernetes objects, with the tracker that watches them.
 type cluster struct {
 	world   *model.World
-	rules   *kube.Rules
-	tracker *kube.Tracker // nil: the next watch begins with a list of all objects
-	tracked *view         // what the tracker has said, in the simulator's names
+	rules   *ruleset.Rules
+	tracker *tracking.Tracker // nil: the next watch begins with a list of all objects
+	tracked *view             // what the tracker has said, in the simulator's names
 
 	autoscalers *autoscalers // nil before the first watch
 	deployments map[model.WorkloadID]*deployment
@@ -29,7 +31,7 @@ type cluster struct {
 	pullEvents  []*corev1.Event       // since the last watch
 }
 
-func newCluster(w *model.World, rules *kube.Rules) *cluster {
+func newCluster(w *model.World, rules *ruleset.Rules) *cluster {
 	c := &cluster{
 		world:       w,
 		rules:       rules,
@@ -100,7 +102,7 @@ func (c *cluster) watch() (events []engine.Event) {
 	now := clock(c.world.Now())
 	listsAll := c.tracker == nil
 	if listsAll {
-		c.tracker = kube.NewTracker()
+		c.tracker = tracking.NewTracker()
 		clear(c.nodes)
 		c.pullEvents = nil
 		events = append(events, c.tracker.Rules(c.rules)...)
@@ -128,7 +130,7 @@ func (c *cluster) watch() (events []engine.Event) {
 
 func (c *cluster) watchPullEvents() (events []engine.Event) {
 	for _, object := range c.pullEvents {
-		if seen, ok := kube.ReadPullEvent(object); ok {
+		if seen, ok := tracking.ReadPullEvent(object); ok {
 			events = append(events, c.tracker.PullEvent(clock(c.world.Now()), seen)...)
 		}
 	}
@@ -162,7 +164,7 @@ func (c *cluster) watchPods(all bool) (events []engine.Event) {
 	for _, id := range slices.Sorted(maps.Keys(c.pods)) {
 		p := c.pods[id]
 		if simulated := c.world.Pod(id); simulated.Phase == model.PodDeleted && !simulated.Terminating {
-			events = append(events, c.tracker.PodGone(kube.PodID(p.object))...)
+			events = append(events, c.tracker.PodGone(inspect.PodID(p.object))...)
 			delete(c.pods, id)
 			continue
 		}
@@ -183,9 +185,9 @@ func (c *cluster) watchPods(all bool) (events []engine.Event) {
 }
 
 // admissionCase returns what the webhook would know of a new pod.
-func (c *cluster) admissionCase(p *pod, hopeless bool) kube.Case {
+func (c *cluster) admissionCase(p *pod, hopeless bool) ruleset.Case {
 	id := c.world.Pod(p.id).Workload
-	out := kube.Case{Pod: p.object, Namespace: namespaceObject(p.object.Namespace), Hopeless: map[string]bool{budgetName: hopeless}}
+	out := ruleset.Case{Pod: p.object, Namespace: namespaceObject(p.object.Namespace), Hopeless: map[string]bool{budgetName: hopeless}}
 	if d := c.deployments[id]; d != nil {
 		out.Deployment = deploymentObject(c.world, id, d.state)
 	} else {

@@ -3,8 +3,8 @@ package differential
 import (
 	"cmp"
 
+	"github.com/pullpace/pace/internal/kube/tracking"
 	"github.com/pullpace/pace/pacer/core/engine"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/simulate/model"
 )
 
@@ -74,7 +74,7 @@ func (r *replicaSet) update(next replicaSetState) {
 
 // show passes the changed objects to a tracker, or all of them. Like the controller's feed, it also passes the version of a
 // ReplicaSet with the most ready pods.
-func (d *deployment) show(w *model.World, tracker *kube.Tracker, all bool) (events []engine.Event) {
+func (d *deployment) show(w *model.World, tracker *tracking.Tracker, all bool) (events []engine.Event) {
 	if d.changed || all {
 		events = append(events, tracker.Deployment(deploymentObject(w, d.id, d.state))...)
 	}

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/pacer/core/engine"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/simulate/model"
 	"github.com/pullpace/pace/simulate/policy"
 	"github.com/pullpace/pace/simulate/scenario"
@@ -32,7 +32,7 @@ func allWorlds() (all []generated) {
 }
 
 // prepare returns the simulator's controller for a scenario, and the same rules for a tracker.
-func prepare(t *testing.T, yaml string) (model.Pacer, *scenario.Spec, *kube.Rules) {
+func prepare(t *testing.T, yaml string) (model.Pacer, *scenario.Spec, *ruleset.Rules) {
 	t.Helper()
 	s, err := scenario.Decode([]byte(yaml))
 	if err != nil {

@@ -16,12 +16,14 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/ruleset"
+	"github.com/pullpace/pace/internal/kube/tracking"
 	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/simulate/model"
 )
 
@@ -36,7 +38,7 @@ type holdingController interface {
 // when the engine releases a pre-pull. The tracker must choose the same nodes, retry as often, and end each hold in the same turn.
 type watchedHolds struct {
 	controller holdingController
-	rules      *kube.Rules
+	rules      *ruleset.Rules
 	findings   *findings
 
 	world   *model.World
@@ -56,7 +58,7 @@ func (p *watchedHolds) Begin(w *model.World) {
 	p.world = w
 	p.findings.world = w
 	p.cluster = newCluster(w, p.rules)
-	p.cluster.tracker = kube.NewTracker()
+	p.cluster.tracker = tracking.NewTracker()
 	p.cluster.tracker.Rules(p.rules)
 	p.cluster.tracker.Namespace(namespaceObject(w.Spec().Workloads[0].Namespace))
 	p.controller.Tap(p.hear)
@@ -69,7 +71,7 @@ func (p *watchedHolds) Gate(id model.PodID) bool { return p.controller.Gate(id) 
 func (p *watchedHolds) Keep(pods []model.PodID) bool {
 	held := p.controller.Keep(pods)
 	if held {
-		p.mark(pods[0], kube.Digest(p.statefulSet().Spec.Template))
+		p.mark(pods[0], inspect.Digest(p.statefulSet().Spec.Template))
 	}
 	return held
 }
@@ -170,18 +172,18 @@ func (p *watchedHolds) reconcile() {
 			p.carryOut(h, held, events)
 		}
 		for _, request := range held.Previews {
-			tracker.Previewed(now, request.Key, kube.Preview{Pod: request.Written, Verified: true})
+			tracker.Previewed(now, request.Key, ruleset.Preview{Pod: request.Written, Verified: true})
 		}
 		for _, request := range held.Probes {
 			status := p.world.Head(0, p.world.Images(0, p.world.Workload(0).Revision)[0], 0).Status
 			answer := pullfirst.Answer{Missing: status == http.StatusNotFound, Fails: status >= http.StatusInternalServerError}
-			tracker.Probed(now, request.Key, kube.ProbeResult{Risk: answer.Risk(false)})
+			tracker.Probed(now, request.Key, tracking.ProbeResult{Risk: answer.Risk(false)})
 		}
 		asked = len(held.Previews)+len(held.Probes) > 0
 	}
 }
 
-func (p *watchedHolds) carryOut(h *watchedHold, held kube.Deletions, events []engine.Event) {
+func (p *watchedHolds) carryOut(h *watchedHold, held tracking.Deletions, events []engine.Event) {
 	for _, e := range events {
 		if e.Pod != nil && strings.Contains(string(e.Pod.ID), "/pre-pull-"+h.kept.object.Name+"-") {
 			h.tracked = *e.Pod
@@ -201,7 +203,7 @@ func (p *watchedHolds) carryOut(h *watchedHold, held kube.Deletions, events []en
 		}
 	}
 	if h.prePull != nil && slices.ContainsFunc(held.Spent, func(spent *corev1.Pod) bool { return spent.UID == h.prePull.UID }) {
-		p.cluster.tracker.PodGone(kube.PodID(h.prePull))
+		p.cluster.tracker.PodGone(inspect.PodID(h.prePull))
 		h.prePull = nil
 	}
 }
@@ -221,7 +223,7 @@ func (p *watchedHolds) createPrePull(h *watchedHold) {
 	now := clock(p.world.Now())
 	release := engine.Release{Group: h.tracked.Group, Count: 1, Pods: []core.PodID{h.tracked.ID}}
 	for _, standIn := range p.cluster.tracker.Choosing(engine.Decision{}, nil)(release) {
-		h.prePull = kube.PrePullPod(standIn, v1alpha1.ReleaseMark{Time: now})
+		h.prePull = inspect.PrePullPod(standIn, v1alpha1.ReleaseMark{Time: now})
 		h.prePull.UID = types.UID(h.prePull.Name)
 		p.cluster.tracker.PullsFirstAs(now, h.tracked.ID, h.prePull)
 	}

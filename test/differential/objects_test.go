@@ -13,8 +13,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/simulate/model"
 	"github.com/pullpace/pace/simulate/scenario"
 )
@@ -33,13 +33,13 @@ func timestamp(sinceStart time.Duration) metav1.Time {
 }
 
 // rulesOf returns the PullBudget and the PacePolicy of a new installation.
-func rulesOf(spec *scenario.Spec) (*kube.Rules, error) {
+func rulesOf(spec *scenario.Spec) (*ruleset.Rules, error) {
 	budget := v1alpha1.PullBudget{ObjectMeta: metav1.ObjectMeta{Name: budgetName}}
 	budget.Spec.Registry = spec.Registries[0].Host
 	policy := v1alpha1.PacePolicy{ObjectMeta: metav1.ObjectMeta{Name: "default"}, Spec: spec.Policies[0].Pace.Policy}
 	policy.Spec.Nodes = v1alpha1.InstalledNodes()
 	policy.Spec.Placement = v1alpha1.InstalledPlacement()
-	return kube.NewRules([]v1alpha1.PullBudget{budget}, []v1alpha1.PacePolicy{policy})
+	return ruleset.NewRules([]v1alpha1.PullBudget{budget}, []v1alpha1.PacePolicy{policy})
 }
 
 const budgetName = "hub"

@@ -6,12 +6,12 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/intake"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/simulate/model"
 	"github.com/pullpace/pace/simulate/scenario"
 )
@@ -28,7 +28,7 @@ type simulatedController interface {
 // on the objects of a cluster.
 type watchedPacer struct {
 	controller simulatedController
-	rules      *kube.Rules
+	rules      *ruleset.Rules
 	findings   *findings
 	distort    func(*engine.Event) // for the twin
 

@@ -105,7 +105,14 @@ func compiled(t *testing.T, folders ...string) (packages []string, current types
 			}
 		}
 	}
-	return packages, importer.ForCompiler(token.NewFileSet(), "gc", func(path string) (io.ReadCloser, error) { return os.Open(files[path]) })
+	return packages, afterMoves{importer.ForCompiler(token.NewFileSet(), "gc", func(path string) (io.ReadCloser, error) { return os.Open(files[path]) })}
+}
+
+// afterMoves finds an internal package under its earlier path. Programs know its types only by their aliases, so it may move.
+type afterMoves struct{ current types.Importer }
+
+func (m afterMoves) Import(path string) (*types.Package, error) {
+	return m.current.Import(strings.Replace(path, module+"pacer/kube/internal/", module+"internal/kube/internal/", 1))
 }
 
 // compare returns what a program written against the earlier declarations of a package no longer finds now.

@@ -8,8 +8,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/yaml"
 
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/kube"
 )
 
 // Rollout returns Rollout shop/web with 6 replicas, at a step of its new revision v2. The steps are: ask Pace, half of
@@ -44,7 +44,7 @@ metadata:
 spec: {metrics: [{name: pull-budget, provider: {web: {url: "http://pacer.pullpace-system.svc/v1/gate"}}}]}
 status: {phase: %[2]q, metricResults: [{name: pull-budget, measurements: [{value: %[3]q, finishedAt: "2026-03-01T12:00:01Z"}]}]}
 `, step, phase, last))
-	if step == kube.StepHealth {
+	if step == workload.StepHealth {
 		u.SetLabels(map[string]string{"rollouts-pod-template-hash": "v2", "rollout-type": "Background"})
 	}
 	return u

@@ -15,8 +15,8 @@ import (
 	corelisters "k8s.io/client-go/listers/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/twins/history"
 )
@@ -91,7 +91,7 @@ func (s *side) pods(match func(*corev1.Pod) bool) (pods []*corev1.Pod) {
 }
 
 func isLive(p *corev1.Pod) bool {
-	return !kube.PullsFirst(p) && p.DeletionTimestamp == nil && !kube.Finished(p)
+	return !inspect.PullsFirst(p) && p.DeletionTimestamp == nil && !inspect.Finished(p)
 }
 
 func wasFailed(p *corev1.Pod) bool { return p.Spec.ActiveDeadlineSeconds != nil }
@@ -110,7 +110,7 @@ func (s *side) isRolledOut() bool {
 // measure takes the present state for that of the last interval, which ends at some time after the first step.
 func (s *side) measure(elapsed, interval time.Duration) {
 	s.outcome.missed += interval * time.Duration(max(0, s.wanted.replicas-len(s.pods(serves))))
-	failing := len(s.pods(func(p *corev1.Pod) bool { return isLive(p) && len(kube.Failing(p)) > 0 }))
+	failing := len(s.pods(func(p *corev1.Pod) bool { return isLive(p) && len(inspect.Failing(p)) > 0 }))
 	s.outcome.backOff += interval * time.Duration(min(failing, 1))
 	s.outcome.backOffOfAll += interval * time.Duration(failing)
 	s.outcome.ended = s.isRolledOut()

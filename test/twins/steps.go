@@ -16,7 +16,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/registry"
 	"github.com/pullpace/pace/test/twins/history"
@@ -143,7 +143,9 @@ func (s *side) scale(ctx context.Context, replicas int) error {
 
 // removePod takes pods that correspond on both sides: where Pace keeps an old pod, the twin has a new one that is not Ready.
 func (s *side) removePod(ctx context.Context, how history.Verb) error {
-	pods := s.pods(func(p *corev1.Pod) bool { return p.Spec.NodeName != "" && !kube.PullsFirst(p) && !kube.Finished(p) })
+	pods := s.pods(func(p *corev1.Pod) bool {
+		return p.Spec.NodeName != "" && !inspect.PullsFirst(p) && !inspect.Finished(p)
+	})
 	if len(pods) == 0 {
 		return nil
 	}
@@ -189,7 +191,7 @@ func (s *side) tend(ctx context.Context) (err error) {
 	case history.OnDelete:
 		pods = s.pods(s.isOutdated)
 	case history.Recreate: // a failed pod stalls the rollout, even without Pace: kubernetes/kubernetes#128798
-		pods = s.pods(func(p *corev1.Pod) bool { return wasFailed(p) && kube.Finished(p) && p.DeletionTimestamp == nil })
+		pods = s.pods(func(p *corev1.Pod) bool { return wasFailed(p) && inspect.Finished(p) && p.DeletionTimestamp == nil })
 	}
 	for _, p := range pods {
 		if failed := s.stage.Client.Delete(ctx, p.DeepCopy(), client.Preconditions{UID: &p.UID}); !apierrors.IsConflict(failed) {

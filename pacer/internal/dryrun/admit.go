@@ -9,14 +9,14 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/internal/refusal"
-	"github.com/pullpace/pace/pacer/kube"
 )
 
 // echoName begins the name of a pod that the admission policy pacer-prepulls denies with a description of that pod. echoStart
 // begins the description.
 const (
-	echoName  = kube.DryRunName + "echo-"
+	echoName  = ruleset.DryRunName + "echo-"
 	echoStart = "pace-admitted|"
 )
 
@@ -64,7 +64,7 @@ func (a Admission) IsCausedByRelease(ctx context.Context, c client.Writer, writt
 	if err != nil {
 		return false, err
 	}
-	switch err := c.Create(ctx, kube.DryRunOfRunning(pod, written), client.DryRunAll); {
+	switch err := c.Create(ctx, ruleset.DryRunOfRunning(pod, written), client.DryRunAll); {
 	case err == nil, exceedsQuota(err):
 		return true, nil
 	case refusal.IsFinal(err):

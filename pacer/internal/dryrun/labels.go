@@ -15,17 +15,17 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/internal/pullpod"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/kube"
 )
 
 // safeLabels returns sets of the workload's labels that a pre-pull pod may have. The first keeps as many values as it can. The second
 // keeps only the keys, because a value may call an injector.
-func (p Previewer) safeLabels(ctx context.Context, request kube.PreviewRequest) []map[string]string {
+func (p Previewer) safeLabels(ctx context.Context, request ruleset.PreviewRequest) []map[string]string {
 	own := maps.Clone(cmp.Or(request.Written, request.Kept).Labels)
 	maps.DeleteFunc(own, func(key, _ string) bool {
-		return strings.HasPrefix(key, v1alpha1.Group+"/") || slices.Contains(kube.ControllerLabels(), key)
+		return strings.HasPrefix(key, v1alpha1.Group+"/") || slices.Contains(ruleset.ControllerLabels(), key)
 	})
 	selectors, err := p.selectors(ctx, request)
 	if err != nil {
@@ -43,7 +43,7 @@ func (p Previewer) safeLabels(ctx context.Context, request kube.PreviewRequest) 
 }
 
 // selectors returns those of the workload, of its anti-affinity, and of the Services and PodDisruptionBudgets in its namespace.
-func (p Previewer) selectors(ctx context.Context, request kube.PreviewRequest) ([]labels.Selector, error) {
+func (p Previewer) selectors(ctx context.Context, request ruleset.PreviewRequest) ([]labels.Selector, error) {
 	var services corev1.ServiceList
 	var budgets policyv1.PodDisruptionBudgetList
 	namespace := client.InNamespace(request.Kept.Namespace)

@@ -8,9 +8,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/internal/pullpod"
 	"github.com/pullpace/pace/internal/refusal"
-	"github.com/pullpace/pace/pacer/kube"
 )
 
 // Unfaithful says why a pre-pull pod that was admitted proves nothing.
@@ -24,23 +24,23 @@ type Previewer struct {
 }
 
 // Preview returns an error only if asking again may help. The preview then has at most a rejection.
-func (p Previewer) Preview(ctx context.Context, request kube.PreviewRequest) (kube.Preview, error) {
+func (p Previewer) Preview(ctx context.Context, request ruleset.PreviewRequest) (ruleset.Preview, error) {
 	preview, err := p.previewReplacement(ctx, request)
 	switch {
 	case refusal.Is(err): // a webhook is down, and would fail the real request too
-		return kube.Preview{Rejection: err.Error()}, fmt.Errorf("creating a replacement as a dry run: %w", err)
+		return ruleset.Preview{Rejection: err.Error()}, fmt.Errorf("creating a replacement as a dry run: %w", err)
 	case err != nil:
-		return kube.Preview{}, fmt.Errorf("creating a replacement as a dry run: %w", err)
+		return ruleset.Preview{}, fmt.Errorf("creating a replacement as a dry run: %w", err)
 	case preview.Guessed:
 		return preview, nil
 	}
 	if err := p.findForm(ctx, request, &preview); err != nil && !refusal.IsFinal(err) {
-		return kube.Preview{Rejection: preview.Rejection}, fmt.Errorf("creating a pre-pull pod as a dry run: %w", err)
+		return ruleset.Preview{Rejection: preview.Rejection}, fmt.Errorf("creating a pre-pull pod as a dry run: %w", err)
 	}
 	return preview, nil
 }
 
-func (p Previewer) previewReplacement(ctx context.Context, request kube.PreviewRequest) (kube.Preview, error) {
+func (p Previewer) previewReplacement(ctx context.Context, request ruleset.PreviewRequest) (ruleset.Preview, error) {
 	preview := request.Guess()
 	if request.Written == nil {
 		return preview, nil
@@ -50,7 +50,7 @@ func (p Previewer) previewReplacement(ctx context.Context, request kube.PreviewR
 	case err != nil:
 		return preview, err
 	case admission.Pod != nil:
-		preview = kube.Preview{Pod: admission.Pod}
+		preview = ruleset.Preview{Pod: admission.Pod}
 	case preview.Guessed:
 		preview.NoPrePull = "the dry run of the replacement was rejected: " + admission.Rejection.Error()
 	}
@@ -68,7 +68,7 @@ func (p Previewer) previewReplacement(ctx context.Context, request kube.PreviewR
 }
 
 // findForm gives a preview the plainest form in which its pre-pull pod is admitted and faithful.
-func (p Previewer) findForm(ctx context.Context, request kube.PreviewRequest, preview *kube.Preview) (err error) {
+func (p Previewer) findForm(ctx context.Context, request ruleset.PreviewRequest, preview *ruleset.Preview) (err error) {
 	pod := request.PrePullPod(&preview.Pod.Spec)
 	if len(pod.Spec.Containers) == 0 {
 		return nil
@@ -90,10 +90,10 @@ func (p Previewer) findForm(ctx context.Context, request kube.PreviewRequest, pr
 }
 
 // try creates a pre-pull pod in the form of a preview as a dry run. If admission rewrites its images, it tries other spellings.
-func (p Previewer) try(ctx context.Context, pod, written *corev1.Pod, preview *kube.Preview) error {
+func (p Previewer) try(ctx context.Context, pod, written *corev1.Pod, preview *ruleset.Preview) error {
 	admit := func() (*corev1.Pod, error) {
 		admitted, err := pullpod.CreateUrgent(ctx, client.NewDryRunClient(p.Client), preview.Form.Apply(pod))
-		preview.Verified = err == nil && kube.PullsAlike(&admitted.Spec, &preview.Pod.Spec)
+		preview.Verified = err == nil && ruleset.PullsAlike(&admitted.Spec, &preview.Pod.Spec)
 		return admitted, err
 	}
 	admitted, err := admit()
@@ -111,7 +111,7 @@ func (p Previewer) try(ctx context.Context, pod, written *corev1.Pod, preview *k
 }
 
 // forms yields the forms to try. Most namespaces accept the first, so nothing is read for that.
-func (p Previewer) forms(ctx context.Context, request kube.PreviewRequest) iter.Seq[pullpod.Form] {
+func (p Previewer) forms(ctx context.Context, request ruleset.PreviewRequest) iter.Seq[pullpod.Form] {
 	return func(yield func(pullpod.Form) bool) {
 		if !yield(pullpod.Form{}) {
 			return

@@ -14,12 +14,13 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
-	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/test/shop"
 )
 
 // previewUnder returns the preview of a StatefulSet's next pod in a cluster with that admission.
-func previewUnder(t *testing.T, admit func(*corev1.Pod) error, objects ...client.Object) (kube.Preview, error) {
+func previewUnder(t *testing.T, admit func(*corev1.Pod) error, objects ...client.Object) (ruleset.Preview, error) {
 	t.Helper()
 	create := func(_ context.Context, _ client.WithWatch, o client.Object, options ...client.CreateOption) error {
 		if len((&client.CreateOptions{}).ApplyOptions(options).DryRun) == 0 {
@@ -32,7 +33,7 @@ func previewUnder(t *testing.T, admit func(*corev1.Pod) error, objects ...client
 	kept := shop.OutdatedPod(db, 0, "a")
 	c := shop.Cluster(append(objects, kept)...).WithInterceptorFuncs(interceptor.Funcs{Create: create}).Build()
 	selector := &metav1.LabelSelector{MatchLabels: map[string]string{"app": "db"}}
-	return Previewer{Client: c, Live: c}.Preview(t.Context(), kube.PreviewRequest{Kept: kept, Written: kube.DryRunPod(db, kept), Selector: selector})
+	return Previewer{Client: c, Live: c}.Preview(t.Context(), ruleset.PreviewRequest{Kept: kept, Written: ruleset.DryRunPod(db, kept), Selector: selector})
 }
 
 func forbidden(message string) error {
@@ -50,7 +51,7 @@ func TestAPrePullNamesWhatAdmissionRewritesToTheReplacementsImages(t *testing.T)
 		"a flattened path":                       {"", func(image string) string { return "mirror.example.com/" + strings.ReplaceAll(image, "/", "-") }},
 	} {
 		preview, err := previewUnder(t, func(p *corev1.Pod) error {
-			if tc.sidecar != "" && !kube.PullsFirst(p) {
+			if tc.sidecar != "" && !inspect.PullsFirst(p) {
 				p.Spec.Containers = append(p.Spec.Containers, corev1.Container{Name: "sidecar", Image: tc.sidecar})
 			}
 			for i, c := range p.Spec.Containers {
@@ -73,7 +74,7 @@ func TestThereIsNoPrePullThatWouldPullAnythingElse(t *testing.T) {
 		"ServiceAccount": func(s *corev1.PodSpec) { s.ServiceAccountName = "other" },
 	} {
 		preview, err := previewUnder(t, func(p *corev1.Pod) error {
-			if kube.PullsFirst(p) {
+			if inspect.PullsFirst(p) {
 				change(&p.Spec)
 			}
 			return nil
@@ -116,7 +117,7 @@ func TestAFullQuotaDoesNotHideTheReplacement(t *testing.T) {
 		Containers:  []corev1.Container{{Image: "mesh/proxy:2", ImagePullPolicy: corev1.PullAlways}, {Image: "acme/web:v2"}},
 		Tolerations: []corev1.Toleration{{Operator: corev1.TolerationOpExists, Effect: corev1.TaintEffectNoSchedule}},
 	}
-	if got := preview.Pod.Spec; !kube.PullsAlike(&got, &want) || got.NodeSelector["pool"] != "arm" || !slices.Equal(got.Tolerations, want.Tolerations) {
+	if got := preview.Pod.Spec; !ruleset.PullsAlike(&got, &want) || got.NodeSelector["pool"] != "arm" || !slices.Equal(got.Tolerations, want.Tolerations) {
 		t.Errorf("the replacement is %+v", got)
 	}
 }

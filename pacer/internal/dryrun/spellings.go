@@ -6,7 +6,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/internal/kube/inspect"
 )
 
 // spellingsBeforeRewrite guesses, for each image that admission has rewritten, what it would rewrite to that image.
@@ -45,7 +45,7 @@ func withTemplateSpellings(guessed map[string]string, written, replacement *core
 	}
 	spellings := maps.Clone(guessed)
 	template := imagesByContainer(written)
-	for _, c := range kube.ImageUsers(&replacement.Spec) {
+	for _, c := range inspect.ImageUsers(&replacement.Spec) {
 		if guessed[c.Image] != "" && template[c.Name] != "" {
 			spellings[c.Image] = template[c.Name]
 		}
@@ -55,7 +55,7 @@ func withTemplateSpellings(guessed map[string]string, written, replacement *core
 
 func imagesByContainer(pod *corev1.Pod) map[string]string {
 	images := map[string]string{}
-	for _, c := range kube.ImageUsers(&pod.Spec) {
+	for _, c := range inspect.ImageUsers(&pod.Spec) {
 		images[c.Name] = c.Image
 	}
 	return images

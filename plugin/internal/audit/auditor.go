@@ -13,10 +13,11 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/version"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/feedback"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/view"
 )
@@ -50,7 +51,7 @@ func (a *Auditor) AddPod(pod *corev1.Pod) {
 	if pod.Status.Phase != corev1.PodRunning {
 		return
 	}
-	for _, pull := range kube.Pulls(&pod.Spec) {
+	for _, pull := range inspect.Pulls(&pod.Spec) {
 		name := string(pull.Image)
 		lost, isLost := a.lost[name]
 		if !isLost {
@@ -72,8 +73,8 @@ func (a *Auditor) AddPod(pod *corev1.Pod) {
 }
 
 // whyOpen says why nobody knows whether an image can be pulled again. It is empty for images that can.
-func (a *Auditor) whyOpen(pod *corev1.Pod, pull kube.Pull) string {
-	covering := slices.IndexFunc(a.budgets, func(b v1alpha1.PullBudget) bool { return kube.Covers(b, pull.Host) })
+func (a *Auditor) whyOpen(pod *corev1.Pod, pull inspect.Pull) string {
+	covering := slices.IndexFunc(a.budgets, func(b v1alpha1.PullBudget) bool { return ruleset.Covers(b, pull.Host) })
 	switch why := a.unsure[string(pull.Image)]; {
 	case covering < 0:
 		return "there is no PullBudget for " + pull.Host + ", so Pace does not check it"
@@ -154,9 +155,9 @@ func saveCommand(runtime string, n *corev1.Node, image string) string {
 var notInFileName = regexp.MustCompile(`[^\w.]+`)
 
 // namedWithoutRegistry reports whether the pod names the image without its registry, as "acme/api:1".
-func namedWithoutRegistry(spec *corev1.PodSpec, pull kube.Pull) bool {
+func namedWithoutRegistry(spec *corev1.PodSpec, pull inspect.Pull) bool {
 	return slices.ContainsFunc(slices.Concat(spec.InitContainers, spec.Containers), func(c corev1.Container) bool {
-		image, _, _ := kube.NormalImage(c.Image)
+		image, _, _ := inspect.NormalImage(c.Image)
 		ref, err := name.ParseReference(c.Image, name.WithDefaultRegistry(""))
 		return image == pull.Image && err == nil && ref.Context().RegistryStr() == ""
 	})

@@ -16,13 +16,15 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/ruleset"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/wording"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/doctor"
@@ -120,7 +122,7 @@ func (e *Explainer) explainPod(pod *corev1.Pod) {
 	release, released := cluster.ReleaseOf(pod)
 	deletion, _ := gate.DeletionOf(pod)
 	switch {
-	case kube.PullsFirst(pod):
+	case inspect.PullsFirst(pod):
 		e.Answer = answerNotHeld
 		e.Message = "this pod only pulls the images for the replacement of " + e.Workload + ", which Pace keeps running meanwhile"
 	case deletion.State == v1alpha1.DeletionReleased:
@@ -137,7 +139,7 @@ func (e *Explainer) explainPod(pod *corev1.Pod) {
 		default:
 			e.Placement = "This pod prefers nodes that have its image or are pulling it."
 		}
-		if kube.Unschedulable(pod) && e.s.Env.Now().Sub(release.Time) >= engine.ParkAfter {
+		if inspect.Unschedulable(pod) && e.s.Env.Now().Sub(release.Time) >= engine.ParkAfter {
 			e.Message = "parked: the scheduler has found no node for it. Unless a node is on its way, other pods may use the quota that was reserved for this pod"
 		}
 	case pod.Annotations[v1alpha1.AnnotationSeen] != "":
@@ -150,7 +152,7 @@ func (e *Explainer) explainPod(pod *corev1.Pod) {
 
 // addExemption says why Pace never holds pods like this one, if that is so.
 func (e *Explainer) addExemption(pod *corev1.Pod) {
-	if reason := kube.WhyNeverHeld(pod); reason != "" {
+	if reason := inspect.WhyNeverHeld(pod); reason != "" {
 		e.Reason, e.Message = string(reason), wording.Reason(reason)
 	}
 }
@@ -294,7 +296,7 @@ func (e *Explainer) addClues(ctx context.Context, obj client.Object) error {
 	controller, unread := cluster.ControllerOf(ctx, e.c)
 	now := e.s.Env.Now()
 	clues := holds.Clues{Groups: cluster.Groups(pods), Budgets: budgets, Now: now, ControllerDown: unread == nil && !controller.Alive(now)}
-	e.Message += clues.About(e.Namespace, e.Workload, cmp.Or(kube.PodsIn(obj), &corev1.PodSpec{}))
+	e.Message += clues.About(e.Namespace, e.Workload, cmp.Or(workload.PodsIn(obj), &corev1.PodSpec{}))
 	for i := range e.Groups { // without any reason there is at most one group
 		e.Groups[i].Message = e.Message
 	}
@@ -303,10 +305,12 @@ func (e *Explainer) addClues(ctx context.Context, obj client.Object) error {
 
 // accountsFor returns the accounts that pulls of an object count for. If it names no image, as a node, that is all of them.
 func accountsFor(ctx context.Context, c client.Reader, obj client.Object, now time.Time) ([]view.Budget, error) {
-	pods := cmp.Or(kube.PodsIn(obj), &corev1.PodSpec{})
-	namesNoImage := len(kube.Pulls(pods)) == 0
+	pods := cmp.Or(workload.PodsIn(obj), &corev1.PodSpec{})
+	namesNoImage := len(inspect.Pulls(pods)) == 0
 	budgets, err := cluster.Budgets(ctx, c)
-	counts := func(b v1alpha1.PullBudget) bool { return namesNoImage || kube.CoversPod(&b, obj.GetNamespace(), pods) }
+	counts := func(b v1alpha1.PullBudget) bool {
+		return namesNoImage || ruleset.CoversPod(&b, obj.GetNamespace(), pods)
+	}
 	return cluster.RowsAt(view.Where(budgets, counts), now), err
 }
 
@@ -333,7 +337,7 @@ func (e *Explainer) addHistory(ctx context.Context, obj client.Object) error {
 // addFailing adds the failing pulls of pods: one entry for each image and cause, those of most pods first.
 func (e *Explainer) addFailing(pods []corev1.Pod) {
 	for i := range pods {
-		for _, f := range kube.Failing(&pods[i]) {
+		for _, f := range inspect.Failing(&pods[i]) {
 			e.failingPods = append(e.failingPods, pods[i].Name)
 			next := holds.FailingPull(f)
 			if n := slices.IndexFunc(e.Failing, func(f view.FailingPull) bool { return f.Image == next.Image && f.Class == next.Class }); n >= 0 {
@@ -370,12 +374,12 @@ func (e *Explainer) judgeFailing(ctx context.Context, _ client.Object) error {
 
 // addEventWords takes the cause of a failing pull from an Event if the pod's status does not tell it.
 func (e *Explainer) addEventWords(event eventsv1.Event) {
-	if _, failed := kube.FailedPull(event.Reason, event.Note); !failed {
+	if _, failed := inspect.FailedPull(event.Reason, event.Note); !failed {
 		return
 	}
 	for i, known := range e.Failing {
-		if known.Class == string(feedback.Unknown) && kube.ContainerIn(event.Regarding.FieldPath) == known.Container {
-			e.Failing[i] = holds.FailingPull(kube.PullFailure{Container: known.Container, Image: core.Image(known.Image), Host: core.Image(known.Image).Host(), Message: event.Note,
+		if known.Class == string(feedback.Unknown) && inspect.ContainerIn(event.Regarding.FieldPath) == known.Container {
+			e.Failing[i] = holds.FailingPull(inspect.PullFailure{Container: known.Container, Image: core.Image(known.Image), Host: core.Image(known.Image).Host(), Message: event.Note,
 				Failure: feedback.Classify("", event.Note, core.Image(known.Image).Host())})
 		}
 	}

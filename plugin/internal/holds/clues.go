@@ -6,9 +6,9 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/wording"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/view"
@@ -47,7 +47,7 @@ func (c Clues) About(namespace, workload string, spec *corev1.PodSpec) string {
 			return fmt.Sprintf("; other pods of this workload are held as %s: %s", g.Reason, g.Message)
 		}
 	}
-	covering := view.Where(c.Budgets, func(b v1alpha1.PullBudget) bool { return kube.CoversPod(&b, namespace, spec) })
+	covering := view.Where(c.Budgets, func(b v1alpha1.PullBudget) bool { return ruleset.CoversPod(&b, namespace, spec) })
 	var clues []string
 	for _, row := range cluster.RowsAt(covering, c.Now) {
 		if clue := c.aboutAccount(row); clue != "" {

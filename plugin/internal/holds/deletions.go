@@ -12,12 +12,12 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/view"
 )
@@ -37,9 +37,9 @@ func describeDeletions(ctx context.Context, c client.Reader, namespace string, k
 		return nil
 	}
 	pullers, _ := cluster.FirstPullers(ctx, c, namespace) // without them, the marks still say why a pull fails
-	failures := map[types.UID]kube.PullFailure{}
+	failures := map[types.UID]inspect.PullFailure{}
 	for i := range pullers {
-		if failing := kube.Failing(&pullers[i]); len(failing) > 0 {
+		if failing := inspect.Failing(&pullers[i]); len(failing) > 0 {
 			failures[metav1.GetControllerOf(&pullers[i]).UID] = failing[0]
 		}
 	}
@@ -73,7 +73,7 @@ func DeletionOfOne(ctx context.Context, c client.Reader, pods []corev1.Pod, reas
 
 // deletionOf sums up the kept pods of one workload, and returns the pod that stands for them. failures has the failing pre-pulls by
 // the UID of their kept pod.
-func (r Reasons) deletionOf(pods []*corev1.Pod, failures map[types.UID]kube.PullFailure) (view.HeldDeletion, *corev1.Pod) {
+func (r Reasons) deletionOf(pods []*corev1.Pod, failures map[types.UID]inspect.PullFailure) (view.HeldDeletion, *corev1.Pod) {
 	// A failing pull stops the whole rollout, and a queued one ends later than one in progress.
 	order := []v1alpha1.DeletionState{v1alpha1.DeletionPulling, v1alpha1.DeletionQueued, v1alpha1.DeletionFailing}
 	d := view.HeldDeletion{Pods: len(pods)}
@@ -142,7 +142,7 @@ func KeptAndGatedPods(ctx context.Context, c client.Reader, namespace string) ([
 	return append(kept, gated...), err
 }
 
-func FailingPull(f kube.PullFailure) view.FailingPull {
+func FailingPull(f inspect.PullFailure) view.FailingPull {
 	evidence := feedback.Evidence{Failure: f.Failure, Image: f.Image, Host: f.Host}
 	pull := view.FailingPull{Container: f.Container, Image: string(f.Image), Class: string(f.Class), Kind: string(f.Kind), Also: string(f.Also), Words: f.Message, Pods: 1}
 	return Judged(pull, evidence, evidence.Judge())

@@ -9,10 +9,11 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/pullpace/pace/internal/kube/ruleset"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/wording"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/view"
@@ -125,7 +126,7 @@ func (r Reasons) update(hold view.HeldGroup, spec *corev1.PodSpec) view.HeldGrou
 
 // unnamed returns the entry of a workload that no entry names, if only one of those that lack names can be meant.
 func (r Reasons) unnamed(namespace string, spec *corev1.PodSpec) []listedHold {
-	possible := view.Where(r.incomplete, func(h listedHold) bool { return h.Account == "" || kube.CoversPod(h.budget, namespace, spec) })
+	possible := view.Where(r.incomplete, func(h listedHold) bool { return h.Account == "" || ruleset.CoversPod(h.budget, namespace, spec) })
 	if len(possible) != 1 {
 		return nil
 	}
@@ -144,7 +145,7 @@ func (r Reasons) WithFigures(group view.HeldGroup) view.HeldGroup {
 
 // ShortOwner splits the owner in a status into its namespace and "deploy/web".
 func ShortOwner(text string) (namespace, name string) {
-	owner, ok := kube.ParseOwner(text)
+	owner, ok := workload.ParseOwner(text)
 	if !ok {
 		return "", text
 	}

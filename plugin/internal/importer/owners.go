@@ -10,7 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/cli"
 	"github.com/pullpace/pace/plugin/internal/manifest"
@@ -49,7 +49,7 @@ func podsByOwner(ctx context.Context, c client.Reader) map[manifest.OwnerKey][]*
 	}
 	_ = cluster.Each(ctx, c, &corev1.PodList{}, func(p *corev1.Pod) {
 		owner := metav1.GetControllerOf(p)
-		for depth := 0; owner != nil && depth < 4 && !kube.Finished(p); depth++ { // owners may form a ring
+		for depth := 0; owner != nil && depth < 4 && !inspect.Finished(p); depth++ { // owners may form a ring
 			one, all := manifest.OwnerKey{Kind: owner.Kind, Namespace: p.Namespace, Name: owner.Name}, manifest.OwnerKey{Kind: owner.Kind}
 			pods[one], pods[all], owner = append(pods[one], p), append(pods[all], p), owners[one]
 		}

@@ -16,8 +16,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/capture"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/view"
@@ -83,7 +83,7 @@ func inNamespace(c *cluster.Cluster, namespace string) *Inventory {
 		kubelets:          map[string]capture.Kubelet{},
 	}
 	i.Rollouts.list = func(ctx context.Context) ([]unstructured.Unstructured, error) {
-		return cluster.Objects(ctx, c.Client, kube.NewRollout().GroupVersionKind(), in)
+		return cluster.Objects(ctx, c.Client, workload.NewRollout().GroupVersionKind(), in)
 	}
 	i.Budgets.list = func(ctx context.Context) ([]v1alpha1.PullBudget, error) { return cluster.Budgets(ctx, c.Client) }
 	i.Policies.list = func(ctx context.Context) ([]v1alpha1.PacePolicy, error) { return cluster.Policies(ctx, c.Client) }

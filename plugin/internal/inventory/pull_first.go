@@ -8,8 +8,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/doctor"
 	"github.com/pullpace/pace/plugin/view"
@@ -37,7 +38,7 @@ func (r *Reader) readPullFirst(ctx context.Context) {
 // readFailingSets reads the StatefulSets if one of their pods fails to pull, because it may have a revision that they have left.
 func (r *Reader) readFailingSets(ctx context.Context) {
 	for i := range r.Pods {
-		if p := &r.Pods[i]; p.Labels[appsv1.StatefulSetRevisionLabel] != "" && len(kube.Failing(p)) > 0 && kube.OwnerOf(p).Kind == "StatefulSet" {
+		if p := &r.Pods[i]; p.Labels[appsv1.StatefulSetRevisionLabel] != "" && len(inspect.Failing(p)) > 0 && workload.OwnerOf(p).Kind == "StatefulSet" {
 			r.StatefulSets = Part(ctx, r, doctor.StatefulSets, &r.objects.StatefulSets)
 			return
 		}

@@ -7,7 +7,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/internal/kube/estimate"
 	"github.com/pullpace/pace/plugin/doctor"
 )
 
@@ -23,7 +23,7 @@ func (r *Reader) ReadScaleUps(ctx context.Context) {
 		r.NoteUnread(doctor.Namespaces, err)
 	}
 	reader := &denialRecorder{Reader: r.c}
-	r.Additions, err = kube.ReadAdditions(ctx, reader)
+	r.Additions, err = estimate.ReadAdditions(ctx, reader)
 	r.NoteUnread(doctor.Autoscalers, cmp.Or(err, reader.denied))
 }
 
@@ -33,7 +33,7 @@ func (r *Reader) NoteUnread(part doctor.Part, err error) {
 	}
 }
 
-// denialRecorder keeps the first request that was forbidden. [kube.ReadAdditions] treats an autoscaler that may not be read like
+// denialRecorder keeps the first request that was forbidden. [estimate.ReadAdditions] treats an autoscaler that may not be read like
 // one that does not exist.
 type denialRecorder struct {
 	client.Reader

@@ -8,7 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/doctor"
 )
@@ -30,7 +30,7 @@ func (r *Reader) readServices(ctx context.Context) {
 
 func (r *Reader) anyPullFails() bool {
 	for i := range r.Pods {
-		if kube.PullFails(&r.Pods[i]) {
+		if inspect.PullFails(&r.Pods[i]) {
 			return true
 		}
 	}

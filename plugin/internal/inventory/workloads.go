@@ -9,7 +9,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/doctor"
 )
@@ -20,9 +21,9 @@ func (r *Reader) readWorkloads(ctx context.Context, target cluster.Kind) {
 	needed := map[cluster.Kind]bool{cluster.Job: target == cluster.CronJob}
 	for i := range r.Pods {
 		p := &r.Pods[i]
-		always := slices.ContainsFunc(kube.ImageUsers(&p.Spec), func(c corev1.Container) bool { return c.ImagePullPolicy == corev1.PullAlways })
-		if !kube.Finished(p) && (always || !kube.Started(p)) {
-			needed[cluster.Kind(kube.OwnerOf(p).Kind)] = true
+		always := slices.ContainsFunc(inspect.ImageUsers(&p.Spec), func(c corev1.Container) bool { return c.ImagePullPolicy == corev1.PullAlways })
+		if !inspect.Finished(p) && (always || !inspect.Started(p)) {
+			needed[cluster.Kind(workload.OwnerOf(p).Kind)] = true
 		}
 	}
 	if needed[cluster.StatefulSet] {
@@ -49,6 +50,6 @@ func (r *Reader) readWorkloads(ctx context.Context, target cluster.Kind) {
 const maxJobs = 5000
 
 func (r *Reader) addWorkload(w client.Object, pods *corev1.PodSpec) {
-	owner := kube.Owner{Kind: kube.KindName(w), Namespace: w.GetNamespace(), Name: w.GetName()}
+	owner := workload.Owner{Kind: workload.KindName(w), Namespace: w.GetNamespace(), Name: w.GetName()}
 	r.Workloads = append(r.Workloads, doctor.Workload{Owner: owner, Controller: metav1.GetControllerOf(w), Pods: pods})
 }

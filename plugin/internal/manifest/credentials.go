@@ -9,7 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/internal/kube/inspect"
 )
 
 // PullSecret is a Secret whose registries the files tell. It has no credentials.
@@ -33,7 +33,7 @@ func (s *Surroundings) addSecret(u *unstructured.Unstructured) {
 	secret := PullSecret{Namespace: u.GetNamespace(), Name: u.GetName()}
 	for address := range config.Auths {
 		name, _, _ := strings.Cut(strings.TrimPrefix(strings.TrimPrefix(address, "https://"), "http://"), "/")
-		if _, host, ok := kube.NormalImage(name + "/any/image"); ok && strings.ContainsAny(name, ".:") {
+		if _, host, ok := inspect.NormalImage(name + "/any/image"); ok && strings.ContainsAny(name, ".:") {
 			secret.Hosts = append(secret.Hosts, host)
 		}
 	}

@@ -18,8 +18,8 @@ import (
 	strictjson "sigs.k8s.io/json"
 
 	"github.com/pullpace/pace/internal/input"
+	kubeworkload "github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/redact"
-	"github.com/pullpace/pace/pacer/kube"
 )
 
 // fieldError is a mistake in one field of an object.
@@ -42,10 +42,10 @@ func newKnownTypes() knownTypes {
 	for gvk, goType := range all {
 		types[strings.ToLower(gvk.GroupVersion().String()+" "+gvk.Kind)] = goType
 	}
-	for _, kind := range kube.Kinds() {
+	for _, kind := range kubeworkload.Kinds() {
 		types[strings.ToLower(kind.Name)] = all[schema.GroupVersionKind{Group: kind.Group, Version: "v1", Kind: kind.Name}]
 	}
-	types[kube.ArgoGroupVersion().String()+" rollout"] = reflect.TypeFor[rollouts.Rollout]()
+	types[kubeworkload.ArgoGroupVersion().String()+" rollout"] = reflect.TypeFor[rollouts.Rollout]()
 	return types
 }
 

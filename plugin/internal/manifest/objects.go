@@ -13,8 +13,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/redact"
-	"github.com/pullpace/pace/pacer/kube"
 )
 
 // object is what is kept of an object in a file.
@@ -252,8 +252,8 @@ func (r *Reader) checkImages(o *object, n *yaml.Node, w Workload) bool {
 	if removed && len(pod.InitContainers)+len(pod.Containers) == 0 {
 		return false
 	}
-	for _, c := range kube.ImageUsers(pod) {
-		if _, _, ok := kube.NormalImage(c.Image); !ok && r.options.NewImages[c.Name] == "" {
+	for _, c := range inspect.ImageUsers(pod) {
+		if _, _, ok := inspect.NormalImage(c.Image); !ok && r.options.NewImages[c.Name] == "" {
 			remedy := cmp.Or(r.remedy(o.at.Name, c.Image), fmt.Sprintf(": %q", redact.Value(c.Image)))
 			at := findImage(n, c.Image)
 			if c.Image == "" {

@@ -15,7 +15,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/internal/kube/inspect"
+	kubeworkload "github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -213,7 +214,7 @@ func (s *podSets) workloads(u *unstructured.Unstructured, found []podSet, owned 
 		return nil, exceeds(maxContainers, "containers in one object")
 	}
 	templated := slices.ContainsFunc(found, podSet.isTemplated)
-	onlyTemplates := RoleOf(u).startsNoPods() || notPods.MatchString(u.GroupVersionKind().GroupKind().String()) || kube.KindOf(u.GetKind()).Short != ""
+	onlyTemplates := RoleOf(u).startsNoPods() || notPods.MatchString(u.GroupVersionKind().GroupKind().String()) || kubeworkload.KindOf(u.GetKind()).Short != ""
 	found = slices.DeleteFunc(found, func(p podSet) bool { return !p.templated && (onlyTemplates || templated && !p.counted) })
 	subject, self := u.GetKind()+" "+name, OwnerKey{Kind: u.GetKind(), Namespace: u.GetNamespace(), Name: name}
 	countedBy := s.countedBy(subject)
@@ -368,10 +369,10 @@ func imagesIn(part map[string]any, tag string) (images []string) {
 			image = strings.TrimPrefix(textIn(names, "registry")+"/"+cmp.Or(textIn(names, "repository"), textIn(names, "name"), textIn(names, "application")), "/")
 			ownTag = cmp.Or(textIn(names, "tag"), tag)
 		}
-		if _, _, ok := kube.NormalImage(image + ":" + ownTag); ok { // it had none
+		if _, _, ok := inspect.NormalImage(image + ":" + ownTag); ok { // it had none
 			image += ":" + ownTag
 		}
-		if _, _, ok := kube.NormalImage(image); ok && imageFields.MatchString(field) {
+		if _, _, ok := inspect.NormalImage(image); ok && imageFields.MatchString(field) {
 			images = append(images, image)
 		}
 	}

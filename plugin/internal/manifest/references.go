@@ -9,8 +9,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/registries"
-	"github.com/pullpace/pace/pacer/kube"
 )
 
 // reference is an image that an object mentions anywhere: in an argument, a variable, a file in a ConfigMap, or a field.
@@ -260,7 +260,7 @@ func (c candidate) isImage() bool {
 
 // add records a text if it is a valid reference.
 func (s *referenceSearch) add(text string, inImageField bool) {
-	image, registry, valid := kube.NormalImage(text)
+	image, registry, valid := inspect.NormalImage(text)
 	ref := reference{image: string(image), registry: registry, inImageField: inImageField}
 	if repositoryOf(text) == text { // whoever reads the value may add a tag other than "latest"
 		ref.image = repositoryOf(ref.image)

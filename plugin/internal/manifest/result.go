@@ -9,8 +9,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/redact"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/view"
 )
@@ -232,8 +232,8 @@ func (r *Reader) findUnpriced() (others []Unpriced) {
 	priced := map[string]bool{}
 	for _, o := range r.objects {
 		for _, w := range o.workloads {
-			for _, c := range kube.ImageUsers(&w.Deployment.Spec.Template.Spec) {
-				image, _, _ := kube.NormalImage(c.Image)
+			for _, c := range inspect.ImageUsers(&w.Deployment.Spec.Template.Spec) {
+				image, _, _ := inspect.NormalImage(c.Image)
 				priced[string(image)] = true
 				priced[repositoryOf(string(image))] = true // an operator may add the tag
 			}

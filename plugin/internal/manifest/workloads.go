@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 
-	"github.com/pullpace/pace/pacer/kube"
+	kubeworkload "github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/plugin/cluster"
 )
 
@@ -56,13 +56,13 @@ func (w Workload) ChosenBy() string { return w.chosenBy }
 
 // mayPullMore reports whether there may be more pulls than the workload describes. Operators add pods and images of their own.
 func (w Workload) mayPullMore() bool {
-	return w.open || w.chosenBy != "" || kube.KindOf(w.Deployment.Kind).Short == ""
+	return w.open || w.chosenBy != "" || kubeworkload.KindOf(w.Deployment.Kind).Short == ""
 }
 
 // workloadKind returns the kind of workload that has a name, in any letter case. It is empty if there is none.
 func workloadKind(name string) (kind cluster.Kind, known bool) {
 	target, err := cluster.ParseTarget(name + "/any")
-	if err != nil || kube.KindOf(string(target.Kind)).Short == "" {
+	if err != nil || kubeworkload.KindOf(string(target.Kind)).Short == "" {
 		return "", false
 	}
 	return target.Kind, true

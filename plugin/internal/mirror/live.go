@@ -12,9 +12,9 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/pullpod"
 	"github.com/pullpace/pace/internal/shell"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/kube/pulled"
 	"github.com/pullpace/pace/plugin/cluster"
 )
@@ -49,7 +49,7 @@ type Live struct {
 func (l Live) Pod(node, image string, policy corev1.PullPolicy) *corev1.Pod {
 	pod := pullpod.New(image)
 	pod.Namespace = l.Namespace
-	pod.Name = PodPrefix + kube.Digest([]any{node, image, l.Now()})
+	pod.Name = PodPrefix + inspect.Digest([]any{node, image, l.Now()})
 	pod.Labels["app.kubernetes.io/name"] = "pace-mirror-test"
 	pod.Spec.NodeName = node
 	pod.Spec.Tolerations = []corev1.Toleration{{Operator: corev1.TolerationOpExists}}
@@ -75,7 +75,7 @@ func (l Live) Pull(ctx context.Context, node, image string, policy corev1.PullPo
 	if err != nil {
 		return pull, fmt.Errorf("creating a test pod: %w", err)
 	}
-	if got := kube.ImageUsers(&pod.Spec); len(got) != 1 || got[0].Image != image {
+	if got := inspect.ImageUsers(&pod.Spec); len(got) != 1 || got[0].Image != image {
 		return pull, UnknownError("an admission webhook changed the images of the test pod. Use -n to choose a namespace that the webhook ignores")
 	}
 	deadline := l.Now().Add(pullWithin)
@@ -104,11 +104,11 @@ func (l Live) observe(ctx context.Context, pod *corev1.Pod) (pull Pull, done boo
 	if err := l.Client.Get(ctx, client.ObjectKeyFromObject(pod), pod); err != nil {
 		return pull, false, fmt.Errorf("reading a test pod: %w", err)
 	}
-	if failing := kube.Failing(pod); len(failing) > 0 {
+	if failing := inspect.Failing(pod); len(failing) > 0 {
 		return Pull{Problem: "the pull failed: " + failing[0].Message, Failure: failing[0].Failure}, true, nil
 	}
 	if len(pod.Status.ContainerStatuses) == 0 || pod.Status.ContainerStatuses[0].ImageID == "" {
-		return Pull{Problem: "the pod ended without a pull: " + pod.Status.Message}, kube.Finished(pod), nil
+		return Pull{Problem: "the pod ended without a pull: " + pod.Status.Message}, inspect.Finished(pod), nil
 	}
 	// Only the Event tells a pull from an image that was already there.
 	var events corev1.EventList
@@ -120,7 +120,7 @@ func (l Live) observe(ctx context.Context, pod *corev1.Pod) (pull Pull, done boo
 		return pull, false, nil
 	}
 	_, pull.Digest, _ = strings.Cut(pod.Status.ContainerStatuses[0].ImageID, "@")
-	_, pull.At = kube.EventTimes(&events.Items[i])
+	_, pull.At = inspect.EventTimes(&events.Items[i])
 	pull.Present = strings.Contains(events.Items[i].Message, "already present")
 	return pull, true, nil
 }

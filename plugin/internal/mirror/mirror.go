@@ -10,8 +10,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/kube"
 )
 
 // Kind is a way to mirror a registry, as people call it.
@@ -42,15 +42,15 @@ type Agents struct {
 // FindAgents looks for peer-to-peer mirrors.
 func FindAgents(nodes []corev1.Node, pods []corev1.Pod) Agents {
 	a := Agents{Pods: map[string]*corev1.Pod{}}
-	if slices.ContainsFunc(nodes, func(n corev1.Node) bool { return kube.HasEmbeddedMirror(&n) }) {
+	if slices.ContainsFunc(nodes, func(n corev1.Node) bool { return inspect.HasEmbeddedMirror(&n) }) {
 		a.Kind = Embedded
 	}
 	for i := range pods {
 		p := &pods[i]
 		switch {
-		case kube.Finished(p) || p.DeletionTimestamp != nil || p.Spec.NodeName == "":
+		case inspect.Finished(p) || p.DeletionTimestamp != nil || p.Spec.NodeName == "":
 			continue
-		case kube.RunsSpegel(&p.Spec):
+		case inspect.RunsSpegel(&p.Spec):
 			a.Kind = Spegel
 		case slices.ContainsFunc(p.Spec.Containers, runsDragonfly):
 			a.Kind = Dragonfly
@@ -70,7 +70,7 @@ func runsDragonfly(c corev1.Container) bool {
 func (a Agents) For(registry string, budgets []v1alpha1.PullBudget) Mirror {
 	m := Mirror{Kind: a.Kind, Registry: registry}
 	for _, b := range budgets {
-		if kube.Host(b.Spec.Registry) != registry {
+		if inspect.Host(b.Spec.Registry) != registry {
 			continue
 		}
 		detected := slices.ContainsFunc(b.Status.Accounts, func(a v1alpha1.AccountStatus) bool { return a.Peers })

@@ -7,9 +7,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -17,7 +17,7 @@ import (
 // label names the pool, and may be empty.
 func Sample(nodes []corev1.Node, label string, perPool int) []view.MirrorNode {
 	usable := view.Where(nodes, func(n corev1.Node) bool {
-		return kube.TakesPods(&n) && !gate.NodeHeld(&n) && n.DeletionTimestamp == nil && n.Status.NodeInfo.OperatingSystem != "windows"
+		return inspect.TakesPods(&n) && !gate.NodeHeld(&n) && n.DeletionTimestamp == nil && n.Status.NodeInfo.OperatingSystem != "windows"
 	})
 	slices.SortFunc(usable, func(a, b corev1.Node) int {
 		return cmp.Or(b.CreationTimestamp.Compare(a.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))
@@ -25,7 +25,7 @@ func Sample(nodes []corev1.Node, label string, perPool int) []view.MirrorNode {
 	sample := []view.MirrorNode{}
 	taken := map[string]int{}
 	for _, n := range usable {
-		pool := cmp.Or(n.Labels[label], kube.PoolName(n.Labels))
+		pool := cmp.Or(n.Labels[label], inspect.PoolName(n.Labels))
 		taken[pool]++
 		if taken[pool] <= perPool {
 			sample = append(sample, view.MirrorNode{Name: n.Name, Pool: pool, Architecture: n.Status.NodeInfo.Architecture, Result: view.MirrorUnknown, Evidence: "not tested"})
@@ -59,7 +59,7 @@ func FindHolders(nodes []corev1.Node, pods []corev1.Pod) Holders {
 	}
 	holders := Holders{}
 	for ref, names := range byRef {
-		if image, _, ok := kube.NormalImage(ref); ok {
+		if image, _, ok := inspect.NormalImage(ref); ok {
 			holders.add(string(image), names.UnsortedList()...)
 		}
 	}

@@ -7,7 +7,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/internal/kube/inspect"
 )
 
 // Requests counts what a node's runtime has asked its Spegel for since Spegel started.
@@ -28,7 +28,7 @@ func ParseRequests(page string) (map[string]Requests, bool) {
 		if label == nil || err != nil {
 			return nil, false
 		}
-		host := kube.Host(label[1])
+		host := inspect.Host(label[1])
 		r := all[host]
 		switch {
 		case strings.Contains(sample[1], `source="external"`): // older versions also count the requests of other nodes

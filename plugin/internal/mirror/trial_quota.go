@@ -8,9 +8,9 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/quota"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -117,7 +117,7 @@ func Quota(budgets []v1alpha1.PullBudget, registry string) (remaining int64, pro
 		declared := b.Spec.Limit != nil && b.Spec.Limit.Source == v1alpha1.Fixed
 		for _, a := range b.Status.Accounts {
 			switch {
-			case kube.Host(b.Spec.Registry) != registry || declared || a.Limit == 0 || a.SentAt == nil || a.ProbesChargedSince != nil:
+			case inspect.Host(b.Spec.Registry) != registry || declared || a.Limit == 0 || a.SentAt == nil || a.ProbesChargedSince != nil:
 			case len(a.Sources) > 1:
 				return 0, probed, UnknownError("nodes use several egress IPs, each with its own quota. Create a PullBudget with spec.egress for each of them")
 			default:

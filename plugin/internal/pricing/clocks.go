@@ -7,8 +7,8 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/estimate"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/doctor"
 	"github.com/pullpace/pace/plugin/internal/cli"
@@ -33,11 +33,11 @@ func addClocks(ctx context.Context, s *cli.Session, c client.Reader, cost *view.
 	add := func(name, limit, breaks, why string) {
 		cost.Breaks = append(cost.Breaks, view.Clock{Name: name, Limit: limit, Breaks: breaks, Why: why})
 	}
-	helm, advice := breaksAfter(kube.HelmWait), "Helm uses that timeout by default"
+	helm, advice := breaksAfter(estimate.HelmWait), "Helm uses that timeout by default"
 	if helm != "no" {
-		advice += ". Set --timeout " + kube.HelmTimeout(cost.Finish.To.Sub(s.Env.Now())) + ". After a timeout, --rollback-on-failure (--atomic) rolls back the release"
+		advice += ". Set --timeout " + estimate.HelmTimeout(cost.Finish.To.Sub(s.Env.Now())) + ". After a timeout, --rollback-on-failure (--atomic) rolls back the release"
 	}
-	add("helm --wait", kube.HelmWait.String(), helm, advice)
+	add("helm --wait", estimate.HelmWait.String(), helm, advice)
 	if seconds := d.Spec.ProgressDeadlineSeconds; seconds != nil {
 		limit := time.Duration(*seconds) * time.Second
 		breaks, why := breaksAfter(limit), ""
@@ -85,7 +85,7 @@ func helmReleaseClock(manager cluster.Manager, release cluster.HelmRelease, brea
 	if breaks == "no" {
 		return clock
 	}
-	clock.Why += ". Set " + release.TimeoutField + " to " + kube.HelmTimeout(wait)
+	clock.Why += ". Set " + release.TimeoutField + " to " + estimate.HelmTimeout(wait)
 	if !release.Retries {
 		clock.Why += ". After a timeout, the release stays failed or is rolled back, unless spec.upgrade.strategy.name is RetryOnFailure"
 	}

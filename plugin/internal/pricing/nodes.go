@@ -10,9 +10,10 @@ import (
 	"github.com/spf13/pflag"
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/pullpace/pace/internal/kube/estimate"
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/doctor"
 	"github.com/pullpace/pace/plugin/internal/cli"
@@ -88,7 +89,7 @@ func Nodes(ctx context.Context, s *cli.Session, c *cluster.Cluster, name string,
 	if flags.Upgrade && len(in.Budgets) == 0 {
 		cost.Unknown = append(cost.Unknown, assumeBudgets(s, &in)...)
 	}
-	q := kube.QuoteNodes(in)
+	q := estimate.QuoteNodes(in)
 	cost.Verdict, cost.Reason, cost.Binds, cost.Finish = q.Verdict, q.Reason, string(q.Binds), cluster.Window(&q.Finish)
 	cost.MovingPods = int32(q.Moving)
 	cost.WaitingPods, cost.Unknown = int32(q.Waiting), append(cost.Unknown, q.Unknown...)
@@ -120,13 +121,13 @@ func Nodes(ctx context.Context, s *cli.Session, c *cluster.Cluster, name string,
 }
 
 // assumeBudgets gives a cluster without PullBudgets those that `install` would propose, so that its pulls are counted.
-func assumeBudgets(s *cli.Session, in *kube.ToQuoteNodes) (notes []string) {
+func assumeBudgets(s *cli.Session, in *estimate.ToQuoteNodes) (notes []string) {
 	var census setup.Census
 	for i := range in.Pods {
 		census.Add(&in.Pods[i])
 	}
-	in.Budgets, notes = proposedBudgets(s, census, kube.Known{})
-	in.Rules, _ = kube.NewRules(in.Budgets, nil)
+	in.Budgets, notes = proposedBudgets(s, census, ruleset.Known{})
+	in.Rules, _ = ruleset.NewRules(in.Budgets, nil)
 	in.Turning = false // the controller knows no quota of these
 	return notes
 }
@@ -134,8 +135,8 @@ func assumeBudgets(s *cli.Session, in *kube.ToQuoteNodes) (notes []string) {
 func isOld(n corev1.Node) bool { return gate.IsOld(&n) }
 
 // ToQuoteNodes reads what the price of new nodes of a pool depends on.
-func ToQuoteNodes(ctx context.Context, s *cli.Session, objects *inventory.Inventory, pool cluster.Pool, flags NodeFlags) (in kube.ToQuoteNodes, unknown []string, err error) {
-	in = kube.ToQuoteNodes{Node: pool.Next, Count: flags.Nodes, Replaced: flags.Upgrade, Present: pool.Nodes, Now: s.Env.Now()}
+func ToQuoteNodes(ctx context.Context, s *cli.Session, objects *inventory.Inventory, pool cluster.Pool, flags NodeFlags) (in estimate.ToQuoteNodes, unknown []string, err error) {
+	in = estimate.ToQuoteNodes{Node: pool.Next, Count: flags.Nodes, Replaced: flags.Upgrade, Present: pool.Nodes, Now: s.Env.Now()}
 	if in.Budgets, in.Rules, unknown, err = rulesOf(objects.Budgets.All(ctx)); err != nil {
 		return in, unknown, err
 	}
@@ -159,12 +160,12 @@ const shownSteps = 12
 
 // upgradeSteps returns when the limits pay for the first nodes of an upgrade, for some more, and for all. There are none
 // while nobody knows what is free.
-func upgradeSteps(in kube.ToQuoteNodes) (steps []view.UpgradeStep) {
+func upgradeSteps(in estimate.ToQuoteNodes) (steps []view.UpgradeStep) {
 	if !in.Turning {
 		return nil
 	}
 	size := max(1, (min(in.Count, len(in.Present))+shownSteps-1)/shownSteps)
-	for _, q := range kube.QuoteFirstNodes(in, size) {
+	for _, q := range estimate.QuoteFirstNodes(in, size) {
 		step := view.UpgradeStep{Nodes: int(q.Nodes), Verdict: q.Verdict, Ready: cluster.Window(&q.Finish)}
 		if last := len(steps) - 1; last >= 0 && steps[last].Verdict == step.Verdict && steps[last].Ready == step.Ready {
 			steps[last] = step

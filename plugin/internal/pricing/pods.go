@@ -1,4 +1,4 @@
-// Package pricing estimates the pulls of a rollout or of new nodes. It asks the controller if it can, and otherwise pacer/kube.
+// Package pricing estimates the pulls of a rollout or of new nodes. It asks the controller if it can, and otherwise internal/kube.
 package pricing
 
 import (
@@ -18,10 +18,12 @@ import (
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/estimate"
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/internal/redact"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/cli"
 	"github.com/pullpace/pace/plugin/internal/workloads"
@@ -51,11 +53,11 @@ func Workload(ctx context.Context, s *cli.Session, c *cluster.Cluster, w workloa
 		Source: byClient, Verdict: v1alpha1.QuoteUnknown, Images: []view.Image{}, Accounts: []view.Account{},
 	}
 	for _, container := range slices.Concat(d.Spec.Template.Spec.InitContainers, d.Spec.Template.Spec.Containers) {
-		if _, _, ok := kube.NormalImage(container.Image); !ok {
+		if _, _, ok := inspect.NormalImage(container.Image); !ok {
 			return cost, fmt.Errorf("container %s: %q is not an image reference; nothing was changed", container.Name, redact.Value(container.Image))
 		}
 	}
-	if len(kube.Pulls(&d.Spec.Template.Spec)) == 0 { // only its operator knows what they run
+	if len(inspect.Pulls(&d.Spec.Template.Spec)) == 0 { // only its operator knows what they run
 		cost.Unknown = w.Unknown
 		return cost, nil
 	}
@@ -102,7 +104,7 @@ func Workload(ctx context.Context, s *cli.Session, c *cluster.Cluster, w workloa
 func withServiceAccountSecrets(ctx context.Context, c client.Reader, d *appsv1.Deployment) *corev1.PodTemplateSpec {
 	template := d.Spec.Template.DeepCopy()
 	var account corev1.ServiceAccount
-	key := client.ObjectKey{Namespace: d.Namespace, Name: kube.ServiceAccountOf(&template.Spec)}
+	key := client.ObjectKey{Namespace: d.Namespace, Name: ruleset.ServiceAccountOf(&template.Spec)}
 	if len(template.Spec.ImagePullSecrets) == 0 && c.Get(ctx, key, &account) == nil {
 		template.Spec.ImagePullSecrets = account.ImagePullSecrets
 	}
@@ -121,9 +123,9 @@ func unpacedByPullSecrets(ctx context.Context, c client.Reader, d *appsv1.Deploy
 	budgets, _ := cluster.Budgets(ctx, c) // without them the price still says that nothing paces the image
 	template := withServiceAccountSecrets(ctx, c, d)
 	for i := range budgets {
-		if secrets := kube.ExcludingSecrets(&budgets[i], core.DockerHub, d.Namespace, &template.Spec); len(secrets) > 0 {
+		if secrets := ruleset.ExcludingSecrets(&budgets[i], core.DockerHub, d.Namespace, &template.Spec); len(secrets) > 0 {
 			return []string{fmt.Sprintf("the rate limit of pull secret %s, so these pulls from Docker Hub are not paced. %s",
-				strings.Join(secrets, ", "), kube.HowToPacePullSecrets(budgets[i].Name))}
+				strings.Join(secrets, ", "), ruleset.HowToPacePullSecrets(budgets[i].Name))}
 		}
 	}
 	return nil
@@ -219,7 +221,7 @@ func AskController(ctx context.Context, s *cli.Session, c client.Client, newObje
 // quoteLocally computes a price from what the user may list. It needs nodes; with the namespace and pods it is more
 // exact. Without any PullBudget nothing waits, and it uses those that `install` would propose.
 func quoteLocally(ctx context.Context, s *cli.Session, c client.Reader, d *appsv1.Deployment, controllerWorks bool) (quote v1alpha1.PodQuote, source string, err error) {
-	in := kube.ToQuote{Class: core.ClassRollout, Now: s.Env.Now(), Turning: controllerWorks}
+	in := estimate.ToQuote{Class: core.ClassRollout, Now: s.Env.Now(), Turning: controllerWorks}
 	in.Template, in.Replicas, in.EachNode = withServiceAccountSecrets(ctx, c, d), int(cluster.Replicas(d)), cluster.Kind(d.Kind) == cluster.DaemonSet
 	var unknown []string
 	if in.Budgets, in.Rules, unknown, err = rulesOf(cluster.Budgets(ctx, c)); err != nil {
@@ -232,9 +234,9 @@ func quoteLocally(ctx context.Context, s *cli.Session, c client.Reader, d *appsv
 		// Pulls with a pull secret are priced as if Pace had a copy of it. Otherwise they would have no price.
 		secrets := view.Each(in.Template.Spec.ImagePullSecrets, func(ref corev1.LocalObjectReference) string { return ref.Name })
 		var notes []string
-		in.Budgets, notes = proposedBudgets(s, census, kube.Known{Secrets: view.Where(secrets, func(name string) bool { return name != "" })})
+		in.Budgets, notes = proposedBudgets(s, census, ruleset.Known{Secrets: view.Where(secrets, func(name string) bool { return name != "" })})
 		unknown = append(unknown, notes...)
-		in.Rules, _ = kube.NewRules(in.Budgets, nil)
+		in.Rules, _ = ruleset.NewRules(in.Budgets, nil)
 	}
 	nodes, err := cluster.List[corev1.Node](ctx, c, "nodes", &corev1.NodeList{}, nil)
 	if err != nil {
@@ -247,12 +249,12 @@ func quoteLocally(ctx context.Context, s *cli.Session, c client.Reader, d *appsv
 		in.Namespace = &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: d.Namespace, Labels: map[string]string{corev1.LabelMetadataName: d.Namespace}}}
 	}
 	pods, _ := cluster.List[corev1.Pod](ctx, c, "pods", &corev1.PodList{}, nil)
-	in.Fleet = kube.FleetOf(nodes, pods)
+	in.Fleet = estimate.FleetOf(nodes, pods)
 	var sets appsv1.DaemonSetList
-	if adds, err := kube.ReadAdditions(ctx, c); err == nil && c.List(ctx, &sets) == nil {
+	if adds, err := estimate.ReadAdditions(ctx, c); err == nil && c.List(ctx, &sets) == nil {
 		in.Adds = adds.WithDaemonSets(sets.Items)
 	}
-	quote = kube.Quote(in)
+	quote = estimate.Quote(in)
 	quote.Unknown = append(quote.Unknown, unknown...)
 	source = byClient
 	if in.Turning {
@@ -279,11 +281,11 @@ func AccountViews(accounts []v1alpha1.QuotedAccount) []view.Account {
 }
 
 // rulesOf takes the result of listing the PullBudgets. unknown tells what is wrong with those that cannot be used.
-func rulesOf(budgets []v1alpha1.PullBudget, listing error) (_ []v1alpha1.PullBudget, rules *kube.Rules, unknown []string, err error) {
+func rulesOf(budgets []v1alpha1.PullBudget, listing error) (_ []v1alpha1.PullBudget, rules *ruleset.Rules, unknown []string, err error) {
 	if listing != nil && !meta.IsNoMatchError(listing) {
 		return nil, nil, nil, listing
 	}
-	rules, unusable := kube.NewRules(budgets, nil)
+	rules, unusable := ruleset.NewRules(budgets, nil)
 	if unusable != nil {
 		unknown = []string{"an invalid PullBudget: " + unusable.Error()}
 	}
@@ -291,7 +293,7 @@ func rulesOf(budgets []v1alpha1.PullBudget, listing error) (_ []v1alpha1.PullBud
 }
 
 // proposedBudgets returns the PullBudgets that `install` would propose for some pods, and a note about each for the user.
-func proposedBudgets(s *cli.Session, census setup.Census, known kube.Known) (budgets []v1alpha1.PullBudget, notes []string) {
+func proposedBudgets(s *cli.Session, census setup.Census, known ruleset.Known) (budgets []v1alpha1.PullBudget, notes []string) {
 	proposals, _ := census.Propose(known)
 	for _, p := range proposals {
 		note := fmt.Sprintf("the rate limit, because there is no PullBudget. The estimate assumes PullBudget %s for %s, which `%s install` proposes", p.Budget.Name, p.Budget.Spec.Registry, s.Program())

@@ -15,8 +15,8 @@ import (
 	podresources "k8s.io/component-helpers/resource"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/cli"
 	"github.com/pullpace/pace/plugin/view"
@@ -62,7 +62,7 @@ func addQuotas(ctx context.Context, s *cli.Session, c client.Reader, cost *view.
 
 // extraPods returns how many more pods there are while the new ones wait: all of a new Deployment, else its surge.
 func extraPods(ctx context.Context, c client.Reader, d *appsv1.Deployment, deleteFirst string) int32 {
-	surge, unavailable := kube.Bounds(d)
+	surge, unavailable := workload.Bounds(d)
 	switch {
 	case d.UID == "" && apierrors.IsNotFound(c.Get(ctx, client.ObjectKeyFromObject(d), &appsv1.Deployment{})):
 		return cluster.Replicas(d)

@@ -16,9 +16,10 @@ import (
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/ruleset"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/cli"
 	"github.com/pullpace/pace/plugin/internal/holds"
@@ -82,7 +83,7 @@ func (r *Reader) Refresh(ctx context.Context) {
 // accounts returns the accounts that the pulls of any of these pods count for, first those with most held pods.
 func (r *Reader) accounts(pods ...*corev1.Pod) []view.Account {
 	covering := view.Where(r.budgets, func(b v1alpha1.PullBudget) bool {
-		return slices.ContainsFunc(pods, func(pod *corev1.Pod) bool { return kube.CoversPod(&b, pod.Namespace, &pod.Spec) })
+		return slices.ContainsFunc(pods, func(pod *corev1.Pod) bool { return ruleset.CoversPod(&b, pod.Namespace, &pod.Spec) })
 	})
 	rows := cluster.RowsAt(covering, r.now)
 	slices.SortStableFunc(rows, func(a, b view.Budget) int { return cmp.Compare(b.Held, a.Held) })
@@ -173,17 +174,17 @@ func (r *Reader) WatchPodsOf(ctx context.Context, workload client.Object) (cache
 }
 
 // OfInPlace returns the tree of a StatefulSet or a DaemonSet.
-func (r *Reader) OfInPlace(ctx context.Context, workload client.Object, pods cache.Store) view.Tree {
-	updated, ready, wanted, current := workloads.PodCounts(workload)
+func (r *Reader) OfInPlace(ctx context.Context, object client.Object, pods cache.Store) view.Tree {
+	updated, ready, wanted, current := workloads.PodCounts(object)
 	newPods := view.Where(informer.Items[corev1.Pod](pods), func(pod *corev1.Pod) bool {
-		return metav1.IsControlledBy(pod, workload) && pod.DeletionTimestamp == nil && isUpdated(workload, pod)
+		return metav1.IsControlledBy(pod, object) && pod.DeletionTimestamp == nil && isUpdated(object, pod)
 	})
-	t := r.ofWorkload(kube.PodsIn(workload), newPods, int(wanted))
+	t := r.ofWorkload(workload.PodsIn(object), newPods, int(wanted))
 	kept := view.Where(informer.Items[corev1.Pod](pods), gate.Kept)
 	r.addKept(ctx, &t, view.Each(kept, func(pod *corev1.Pod) corev1.Pod { return *pod }))
 	t.State = stateOfBranches(t.Branches)
 	if t.HeldDeletion != nil {
-		t.State = StateOfHeldDeletion(workload)
+		t.State = StateOfHeldDeletion(object)
 	}
 	if current && updated >= wanted && ready >= wanted {
 		t.State = view.Done
@@ -229,9 +230,9 @@ func (r *Reader) ofPool(pool cluster.Pool, all cache.Store) view.Tree {
 }
 
 func oneOfEachWorkload(pods []*corev1.Pod) []*corev1.Pod {
-	byOwner := map[kube.Owner]*corev1.Pod{}
+	byOwner := map[workload.Owner]*corev1.Pod{}
 	for _, pod := range pods {
-		byOwner[kube.OwnerOf(pod)] = pod
+		byOwner[workload.OwnerOf(pod)] = pod
 	}
 	return slices.Collect(maps.Values(byOwner))
 }

@@ -8,7 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/informer"
 	"github.com/pullpace/pace/plugin/internal/workloads"
@@ -36,7 +36,7 @@ func (r *Reader) openRollout(ctx context.Context) (Source, error) {
 	}
 	needed := []client.ObjectList{&corev1.PodList{}, &appsv1.ReplicaSetList{}, &appsv1.DeploymentList{}}
 	if w.Argo != nil {
-		needed = []client.ObjectList{&corev1.PodList{}, &appsv1.ReplicaSetList{}, kube.NewRollouts(), kube.NewRuns()}
+		needed = []client.ObjectList{&corev1.PodList{}, &appsv1.ReplicaSetList{}, workload.NewRollouts(), workload.NewRuns()}
 	}
 	for _, kind := range needed {
 		if err := informer.CanList(ctx, r.c.Client, kind, client.InNamespace(r.c.Namespace)); err != nil {

@@ -14,9 +14,10 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/pullpace/pace/internal/kube/estimate"
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/view"
 )
@@ -24,14 +25,14 @@ import (
 // Builder builds the branches of one tree again and again. It remembers which nodes were throttled, because a pod's status forgets
 // that when its pull succeeds.
 type Builder struct {
-	fleet     *kube.Fleet
+	fleet     *estimate.Fleet
 	nodes     map[string]*corev1.Node
 	throttled sets.Set[string]
 }
 
 // NewBuilder returns a builder that knows no nodes.
 func NewBuilder() *Builder {
-	return &Builder{fleet: kube.NewFleet(), throttled: sets.New[string]()}
+	return &Builder{fleet: estimate.NewFleet(), throttled: sets.New[string]()}
 }
 
 // SetNodes replaces the known nodes.
@@ -105,9 +106,9 @@ func (b *Builder) Pool(pods Pods) view.Branches {
 }
 
 // PoolPods returns the pods that are on the known nodes, or that have no node and may use one of them or the pool's next node.
-func (b *Builder) PoolPods(next kube.NodeTemplate, all []*corev1.Pod) []*corev1.Pod {
+func (b *Builder) PoolPods(next inspect.NodeTemplate, all []*corev1.Pod) []*corev1.Pod {
 	toCome := corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "next", Labels: next.Labels}, Spec: corev1.NodeSpec{Taints: next.Taints}}
-	future := kube.FleetOf([]corev1.Node{toCome}, nil)
+	future := estimate.FleetOf([]corev1.Node{toCome}, nil)
 	fits := map[types.UID]bool{}
 	return view.Where(all, func(pod *corev1.Pod) bool {
 		if !isActive(pod) {
@@ -126,7 +127,7 @@ func (b *Builder) PoolPods(next kube.NodeTemplate, all []*corev1.Pod) []*corev1.
 
 // imagesOf returns a spec with the images of a pod that fits every node.
 func imagesOf(pod *corev1.Pod) *corev1.PodSpec {
-	return &corev1.PodSpec{Containers: kube.ImageUsers(&pod.Spec), Tolerations: []corev1.Toleration{{Operator: corev1.TolerationOpExists}}}
+	return &corev1.PodSpec{Containers: inspect.ImageUsers(&pod.Spec), Tolerations: []corev1.Toleration{{Operator: corev1.TolerationOpExists}}}
 }
 
 // templateOf identifies the pods that were created alike.
@@ -137,19 +138,19 @@ func templateOf(pod *corev1.Pod) types.UID {
 	return pod.UID
 }
 
-func isActive(pod *corev1.Pod) bool { return pod.DeletionTimestamp == nil && !kube.Finished(pod) }
+func isActive(pod *corev1.Pod) bool { return pod.DeletionTimestamp == nil && !inspect.Finished(pod) }
 
 // nodeOf returns the node that a pod is on, or the only one that it may use, as for the pod of a DaemonSet.
 func nodeOf(pod *corev1.Pod) string {
 	if pod.Spec.NodeName != "" {
 		return pod.Spec.NodeName
 	}
-	return kube.TargetOf(pod)
+	return inspect.TargetOf(pod)
 }
 
 // warmNodes returns the nodes that list the images of pods, or that have started one of the pods. Nodes list an image only some
 // seconds after its pull.
-func warmNodes(places []kube.Place, pods []*corev1.Pod) sets.Set[string] {
+func warmNodes(places []estimate.Place, pods []*corev1.Pod) sets.Set[string] {
 	warm := sets.New[string]()
 	for _, place := range places {
 		if place.Has {
@@ -157,7 +158,7 @@ func warmNodes(places []kube.Place, pods []*corev1.Pod) sets.Set[string] {
 		}
 	}
 	for _, pod := range pods {
-		if cluster.Ready(pod) || kube.Started(pod) {
+		if cluster.Ready(pod) || inspect.Started(pod) {
 			warm.Insert(pod.Spec.NodeName)
 		}
 	}
@@ -191,18 +192,18 @@ func stateOf(pod *corev1.Pod, reasonOf func(*corev1.Pod) string, warmFor func(*c
 		return view.TreeReady, ""
 	case pod.Spec.NodeName == "" && gate.ForeignGate(pod):
 		return view.TreePending, corev1.PodReasonSchedulingGated
-	case pod.Spec.NodeName == "" && kube.Unschedulable(pod):
+	case pod.Spec.NodeName == "" && inspect.Unschedulable(pod):
 		return view.TreePending, corev1.PodReasonUnschedulable
 	case pod.Spec.NodeName == "":
 		return view.TreePending, ""
 	}
-	failing := kube.Failing(pod)
+	failing := inspect.Failing(pod)
 	switch {
-	case slices.ContainsFunc(failing, func(f kube.PullFailure) bool { return f.Class == feedback.Throttled }):
+	case slices.ContainsFunc(failing, func(f inspect.PullFailure) bool { return f.Class == feedback.Throttled }):
 		return view.TreeThrottled, failing[0].Reason
 	case len(failing) > 0:
 		return view.TreeFailing, string(failing[0].Class)
-	case kube.Started(pod) || warmFor(pod).Has(pod.Spec.NodeName):
+	case inspect.Started(pod) || warmFor(pod).Has(pod.Spec.NodeName):
 		return view.TreeStarting, waitingReason(pod)
 	}
 	return view.TreePulling, ""
@@ -248,7 +249,7 @@ func (b *Builder) stateOfNode(name string, pods []view.TreePod) (state view.Tree
 	if hold, held := cluster.HeldNode(node); held {
 		return view.TreeHeld, hold.Reason
 	}
-	if !kube.TakesPods(node) {
+	if !inspect.TakesPods(node) {
 		return view.TreeNotReady, ""
 	}
 	return "", ""

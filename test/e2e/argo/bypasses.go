@@ -15,8 +15,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/e2e/suite"
 )
@@ -42,21 +42,21 @@ func (a argoStage) bypassCounts(ctx context.Context) (bypasses, error) {
 			if err != nil {
 				return nil, fmt.Errorf("reading metrics: %w", err)
 			}
-			sum[kube.Bypass(m[1])] += n
+			sum[workload.Bypass(m[1])] += n
 		}
 	}
-	if len(sum) != len(kube.BypassKinds()) {
-		return nil, fmt.Errorf("counted are %v, want all of %v", sum, kube.BypassKinds())
+	if len(sum) != len(workload.BypassKinds()) {
+		return nil, fmt.Errorf("counted are %v, want all of %v", sum, workload.BypassKinds())
 	}
 	return sum, nil
 }
 
 // bypasses holds how often each kind of bypass should have been counted.
-type bypasses map[kube.Bypass]int
+type bypasses map[workload.Bypass]int
 
 // countsOne does something that bypasses a gate. The counter of that kind must go up by one, and no
 // other.
-func (a argoStage) countsOne(want bypasses, kind kube.Bypass, bypass action) action {
+func (a argoStage) countsOne(want bypasses, kind workload.Bypass, bypass action) action {
 	return func(ctx context.Context) error {
 		want[kind]++
 		if err := bypass(ctx); err != nil {
@@ -106,14 +106,14 @@ func (a argoStage) awaitHeld(ctx context.Context, step int64) (run *unstructured
 		if err != nil || s.step != step {
 			return false, s.String(), err
 		}
-		list := kube.NewRuns()
+		list := workload.NewRuns()
 		if err := a.Client.List(ctx, list, client.InNamespace(a.Name)); err != nil {
 			return false, "", err
 		}
 		for i := range list.Items {
-			r, ok := kube.ReadRun(&list.Items[i])
+			r, ok := workload.ReadRun(&list.Items[i])
 			sameStep := ok && r.Step.Hash == s.hash && r.Step.Index == fmt.Sprint(step)
-			if sameStep && !r.Completed && r.Decision == kube.Wait {
+			if sameStep && !r.Completed && r.Decision == workload.Wait {
 				run = &list.Items[i]
 			}
 		}
@@ -139,15 +139,15 @@ func bypassGates(ctx context.Context, a argoStage, r *suite.Report) error {
 	r.Note("ways", len(n))
 	return inOrder(ctx,
 		a.Pause, a.updates(images[0]), a.waitsAt(0),
-		a.countsOne(n, kube.BypassPromote, a.setsStatus(map[string]any{"pauseConditions": nil, "currentStepIndex": 1})),
-		a.countsOne(n, kube.BypassTerminate, a.endsWaitingRun(2)),
+		a.countsOne(n, workload.BypassPromote, a.setsStatus(map[string]any{"pauseConditions": nil, "currentStepIndex": 1})),
+		a.countsOne(n, workload.BypassTerminate, a.endsWaitingRun(2)),
 		a.waitsAt(4),
-		a.countsOne(n, kube.BypassRestart, a.restart),
-		a.countsOne(n, kube.BypassScale, a.scaleUp),
-		a.countsOne(n, kube.BypassRollback, a.updates(stage.Unmetered)),
+		a.countsOne(n, workload.BypassRestart, a.restart),
+		a.countsOne(n, workload.BypassScale, a.scaleUp),
+		a.countsOne(n, workload.BypassRollback, a.updates(stage.Unmetered)),
 		a.awaits("the first revision to serve again", healthy),
 		a.updates(images[1]), a.waitsAt(0),
-		a.countsOne(n, kube.BypassFull, a.setsStatus(map[string]any{"promoteFull": true})),
+		a.countsOne(n, workload.BypassFull, a.setsStatus(map[string]any{"promoteFull": true})),
 		a.awaits("the promoted revision to serve", healthy),
 		a.awaitsAccount("nothing to be held or set aside", func(s v1alpha1.AccountStatus) bool { return s.Held == 0 && s.Reserved == 0 }),
 		func(ctx context.Context) error { return stage.Poll(ctx, "no way to be counted twice", a.countsAre(n)) },

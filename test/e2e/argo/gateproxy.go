@@ -19,9 +19,9 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/yaml"
 
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/release"
 	"github.com/pullpace/pace/test/e2e/stage"
 )
@@ -163,7 +163,7 @@ func (f *gateProxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 // askPod asks one replica.
 func (f *gateProxy) askPod(ctx context.Context, pod string, question []byte) ([]byte, error) {
 	return f.lab.Cluster.Client().CoreV1().RESTClient().Post().Namespace(v1alpha1.Namespace).Resource("pods").
-		Name(pod+":"+gatePort).SubResource("proxy").Suffix(kube.GatePath).
+		Name(pod+":"+gatePort).SubResource("proxy").Suffix(workload.GatePath).
 		SetHeader("Content-Type", "application/json").Body(question).Do(ctx).Raw()
 }
 

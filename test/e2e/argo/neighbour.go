@@ -14,9 +14,9 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/e2e/suite"
 )
@@ -80,14 +80,14 @@ func neighbour(ctx context.Context, a argoStage, _ *suite.Report) error {
 	// Each image may be priced at two until Pace has looked at it.
 	if err := stage.Poll(ctx, "its own question to be answered: wait for 3 units", func(ctx context.Context) (bool, string, error) {
 		own, err := a.ask(ctx, theirs)
-		return own == answer{kube.Wait, "Paused", 3}, fmt.Sprintf("%+v", own), err
+		return own == answer{workload.Wait, "Paused", 3}, fmt.Sprintf("%+v", own), err
 	}); err != nil {
 		return err
 	}
 	guess, forged := theirs, theirs
 	guess.UID = "00000000-0000-4000-8000-000000000000"
 	forged.Namespace = other
-	for phase, decision := range map[string]string{"Running": kube.Wait, "Successful": kube.Allow, "Failed": kube.Abort} {
+	for phase, decision := range map[string]string{"Running": workload.Wait, "Successful": workload.Allow, "Failed": workload.Abort} {
 		if err := a.forgeRun(ctx, forged, phase, decision); err != nil {
 			return err
 		}
@@ -118,9 +118,9 @@ func (a argoStage) checkToldNothing(ctx context.Context, q question) error {
 			return false, "", err
 		}
 		switch got {
-		case answer{Decision: kube.Wait, Reason: string(core.Unverified)}:
+		case answer{Decision: workload.Wait, Reason: string(core.Unverified)}:
 			return true, "", nil
-		case answer{Decision: kube.Wait, Reason: string(core.WaitingForReading)}, answer{Decision: kube.Wait, Reason: string(core.NotLeader)}:
+		case answer{Decision: workload.Wait, Reason: string(core.WaitingForReading)}, answer{Decision: workload.Wait, Reason: string(core.NotLeader)}:
 			return false, fmt.Sprintf("%+v", got), nil
 		}
 		told = fmt.Errorf("%+v is answered by %+v, want nothing to be told", q, got)
@@ -135,7 +135,7 @@ func (a argoStage) waitingQuestion(ctx context.Context) (question, error) {
 	if err != nil {
 		return question{}, err
 	}
-	r, ok := kube.ReadRun(run)
+	r, ok := workload.ReadRun(run)
 	if !ok {
 		return question{}, errors.New("the run that waits is none")
 	}
@@ -148,19 +148,19 @@ func (a argoStage) forgeRun(ctx context.Context, q question, phase, decision str
 	u := &unstructured.Unstructured{Object: map[string]any{
 		"spec": map[string]any{"metrics": []any{map[string]any{
 			"name": "pull-budget", "successCondition": "true",
-			"provider": map[string]any{"web": map[string]any{"url": a.url + kube.GatePath, "jsonPath": "{$}"}},
+			"provider": map[string]any{"web": map[string]any{"url": a.url + workload.GatePath, "jsonPath": "{$}"}},
 		}}},
 		"status": map[string]any{"phase": phase, "metricResults": []any{map[string]any{
 			"name": "pull-budget", "phase": phase,
 			"measurements": []any{map[string]any{"phase": phase, "value": fmt.Sprintf(`{"decision":%q}`, decision)}},
 		}}},
 	}}
-	u.SetGroupVersionKind(kube.NewRun().GroupVersionKind())
+	u.SetGroupVersionKind(workload.NewRun().GroupVersionKind())
 	u.SetNamespace(q.Namespace)
 	u.SetGenerateName("forged-")
 	u.SetLabels(map[string]string{"rollouts-pod-template-hash": q.Hash, "step-index": q.Step, "rollout-type": "Step"})
 	u.SetOwnerReferences([]metav1.OwnerReference{{
-		APIVersion: kube.ArgoGroupVersion().String(), Kind: kube.RolloutKind, Name: q.Rollout, UID: types.UID(q.UID), Controller: new(true)}})
+		APIVersion: workload.ArgoGroupVersion().String(), Kind: workload.RolloutKind, Name: q.Rollout, UID: types.UID(q.UID), Controller: new(true)}})
 	if err := a.Client.Create(ctx, u); err != nil {
 		return fmt.Errorf("making a forged run: %w", err)
 	}

@@ -14,9 +14,9 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/e2e/suite"
 )
@@ -54,7 +54,7 @@ func (k *poller) record(text []byte, err error) {
 	if err == nil {
 		err = json.Unmarshal(text, &a)
 	}
-	if err == nil && !slices.Contains([]string{kube.Allow, kube.Wait, kube.Abort}, a.Decision) {
+	if err == nil && !slices.Contains([]string{workload.Allow, workload.Wait, workload.Abort}, a.Decision) {
 		err = errors.New("no decision")
 	}
 	k.mu.Lock()

@@ -16,7 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
-	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/test/e2e/stage"
 )
 
@@ -114,7 +114,7 @@ func (a argoStage) patch(ctx context.Context, fields map[string]any, subresource
 	if err != nil {
 		return fmt.Errorf("encoding a patch: %w", err)
 	}
-	u := kube.NewRollout()
+	u := workload.NewRollout()
 	u.SetNamespace(a.Name)
 	u.SetName(rolloutName)
 	p := client.RawPatch(types.MergePatchType, text)
@@ -149,7 +149,7 @@ func healthy(s state) bool { return s.fresh && s.phase == "Healthy" && s.hash ==
 func (s state) waitsAtFirstStep() bool { return s.phase == "Progressing" && s.step == 0 && !s.aborted }
 
 func (a argoStage) readState(ctx context.Context) (state, error) {
-	u := kube.NewRollout()
+	u := workload.NewRollout()
 	if err := a.Client.Get(ctx, client.ObjectKey{Namespace: a.Name, Name: rolloutName}, u); err != nil {
 		return state{}, fmt.Errorf("reading the rollout: %w", err)
 	}
@@ -187,7 +187,7 @@ type measurement struct {
 
 // measurements returns the answers in all AnalysisRuns, the oldest run first.
 func (a argoStage) measurements(ctx context.Context) ([]measurement, error) {
-	list := kube.NewRuns()
+	list := workload.NewRuns()
 	if err := a.Client.List(ctx, list, client.InNamespace(a.Name)); err != nil {
 		return nil, fmt.Errorf("listing analysis runs: %w", err)
 	}

@@ -9,7 +9,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/internal/kube/estimate"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/e2e/suite"
@@ -91,7 +91,7 @@ func priceByController(ctx context.Context, s *stage.Stage, workload, image stri
 		if err := json.Unmarshal([]byte(out.Stdout), &price); err != nil || out.Code != 0 {
 			return false, "", fmt.Errorf("pricing %s, which may start at once: %s (%w)", workload, out, err)
 		}
-		guessed := slices.ContainsFunc(price.Images, func(i view.Image) bool { return known && i.Why == kube.WhyManifests })
+		guessed := slices.ContainsFunc(price.Images, func(i view.Image) bool { return known && i.Why == estimate.WhyManifests })
 		return price.Source == "controller" && !guessed, out.Stdout, nil
 	})
 	return price, err

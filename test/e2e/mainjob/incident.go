@@ -12,8 +12,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/e2e/suite"
 	"github.com/pullpace/pace/test/ground"
@@ -150,13 +150,13 @@ func (n newcomer) endIncident(ctx context.Context, install func() error) error {
 	}
 	// The scheduler spreads pods about evenly, so a third at least lands on the nodes without the image.
 	pods, err := n.AwaitPods(ctx, "", "about half of all pods to be refused", func(pods []corev1.Pod) bool {
-		refused := stage.Count(pods, kube.PullFails)
+		refused := stage.Count(pods, inspect.PullFails)
 		return refused+stage.Count(pods, stage.Ready) == len(services)*servicePods && refused >= len(pods)/3
 	})
 	if err != nil {
 		return err
 	}
-	n.report.Note("refused", stage.Count(pods, kube.PullFails))
+	n.report.Note("refused", stage.Count(pods, inspect.PullFails))
 	began := time.Now()
 	if err := install(); err != nil {
 		return err

@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/e2e/suite"
 	"github.com/pullpace/pace/test/ground"
@@ -54,7 +54,7 @@ func uninstall(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	if err := s.Kubectl(ctx, "pace", "prepull", ahead, "-n", s.Name, "--wait=false").Tells(0); err != nil {
 		return err
 	}
-	if _, err := s.AwaitPods(ctx, "", "pods to bring images", func(pods []corev1.Pod) bool { return stage.Count(pods, kube.OnlyPulls) > 0 }); err != nil {
+	if _, err := s.AwaitPods(ctx, "", "pods to bring images", func(pods []corev1.Pod) bool { return stage.Count(pods, inspect.OnlyPulls) > 0 }); err != nil {
 		return err
 	}
 	out := s.Kubectl(ctx, "pace", "uninstall")

@@ -12,10 +12,10 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/e2e/suite"
 )
@@ -161,7 +161,7 @@ func (s *scene) addSpareNodes(ctx context.Context) error {
 		nodes, err := s.nodes(ctx)
 		ready := 0
 		for i := range nodes {
-			if kube.TakesPods(&nodes[i]) {
+			if inspect.TakesPods(&nodes[i]) {
 				ready++
 			}
 		}

@@ -15,7 +15,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/plugin/doctor"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/test/e2e/stage"
@@ -38,7 +38,7 @@ func diagnose(ctx context.Context, s *stage.Stage, target string) (d view.Diagno
 
 // printedFix waits until so many pods fail, and returns what doctor prints for its fix of a kind.
 func printedFix(ctx context.Context, s *stage.Stage, target, kind string, failing int) (string, error) {
-	_, err := s.AwaitPods(ctx, "", "pulls to fail", func(pods []corev1.Pod) bool { return stage.Count(pods, kube.PullFails) == failing })
+	_, err := s.AwaitPods(ctx, "", "pulls to fail", func(pods []corev1.Pod) bool { return stage.Count(pods, inspect.PullFails) == failing })
 	if err != nil {
 		return "", err
 	}

@@ -15,7 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/test/e2e/stage"
 )
 
@@ -75,7 +75,7 @@ func mutateOn(operations, patch string) step {
 		if err != nil {
 			return err
 		}
-		version := kube.Digest(patch)
+		version := inspect.Digest(patch)
 		signed := fmt.Sprintf(`object.metadata.?name.orValue('') == 'sample' ? [JSONPatch{op: 'add', path: '/spec/hostname', value: '%s'}] : (%s)`, version, r.expand(patch))
 		rule := fmt.Sprintf("reinvocationPolicy: Never\n  mutations: [{patchType: JSONPatch, jsonPatch: {expression: %q}}]", signed)
 		if err := r.Apply(ctx, fmt.Sprintf(podPolicy, apiVersion, kind, r.Name, operations, rule, "")); err != nil {

@@ -7,8 +7,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/test/e2e/stage"
 )
 
@@ -44,7 +44,7 @@ func rollsIntoThrottling(ctx context.Context, r *release) error {
 		return err
 	}
 	_, err := r.AwaitPods(ctx, rolling, "three old pods, and two that are throttled", func(pods []corev1.Pod) bool {
-		return len(pods) == 5 && stage.Count(pods, func(p *corev1.Pod) bool { return len(kube.Failing(p)) > 0 }) == 2
+		return len(pods) == 5 && stage.Count(pods, func(p *corev1.Pod) bool { return len(inspect.Failing(p)) > 0 }) == 2
 	})
 	return err
 }

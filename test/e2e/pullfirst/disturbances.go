@@ -14,7 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/registry"
 )
@@ -72,7 +72,7 @@ func awaitFailingPrePulls(ctx context.Context, r *release) error {
 	_, err := r.AwaitPods(ctx, "", "a pre-pull of each service to fail", func(pods []corev1.Pod) bool {
 		lacksFailure := func(s service) bool {
 			return !slices.ContainsFunc(pods, func(p corev1.Pod) bool {
-				return strings.HasPrefix(p.Name, "pre-pull-"+s.name) && len(kube.Failing(&p)) > 0
+				return strings.HasPrefix(p.Name, "pre-pull-"+s.name) && len(inspect.Failing(&p)) > 0
 			})
 		}
 		return !slices.ContainsFunc(r.services, lacksFailure) || r.checkUndisturbed(r.services...) != nil
@@ -136,7 +136,7 @@ func losesOldPods(ctx context.Context, r *release) error {
 func awaitFailingPod(name string) step {
 	return func(ctx context.Context, r *release) error {
 		_, err := r.AwaitPods(ctx, "", name+" to fail to pull", func(pods []corev1.Pod) bool {
-			return slices.ContainsFunc(pods, func(p corev1.Pod) bool { return p.Name == name && len(kube.Failing(&p)) > 0 })
+			return slices.ContainsFunc(pods, func(p corev1.Pod) bool { return p.Name == name && len(inspect.Failing(&p)) > 0 })
 		})
 		return err
 	}

@@ -12,9 +12,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/test/e2e/stage"
 )
 
@@ -51,7 +51,7 @@ func startsBeforeOldPodExits(ctx context.Context, r *release) error {
 		return err
 	}
 	pods, err := r.Pods(ctx, r.services[0].name)
-	if !slices.ContainsFunc(pods, func(p corev1.Pod) bool { return p.DeletionTimestamp != nil && !kube.Finished(&p) }) {
+	if !slices.ContainsFunc(pods, func(p corev1.Pod) bool { return p.DeletionTimestamp != nil && !inspect.Finished(&p) }) {
 		err = errors.Join(err, errors.New("the old pod had exited when the new one was Ready"))
 	}
 	return err
@@ -77,7 +77,7 @@ func failKeptPod(ctx context.Context, r *release) error {
 	if err := r.Client.Patch(ctx, kept[s], patch); err != nil {
 		return err
 	}
-	_, err = r.AwaitPods(ctx, s.name, "the pod to fail", func(pods []corev1.Pod) bool { return stage.Count(pods, kube.Finished) > 0 })
+	_, err = r.AwaitPods(ctx, s.name, "the pod to fail", func(pods []corev1.Pod) bool { return stage.Count(pods, inspect.Finished) > 0 })
 	return err
 }
 

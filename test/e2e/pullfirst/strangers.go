@@ -19,9 +19,10 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/status"
 	"github.com/pullpace/pace/test/e2e/stage"
 )
@@ -76,7 +77,7 @@ func sendMadeUpRequests(ctx context.Context, r *release) error {
 	r.Cleanup(func(ctx context.Context) error { return r.Client.Delete(ctx, stranger) })
 	err = stage.Poll(ctx, "all requests to be answered", func(ctx context.Context) (bool, string, error) {
 		err := r.Client.Get(ctx, client.ObjectKeyFromObject(stranger), stranger)
-		return kube.Finished(stranger), string(stranger.Status.Phase), err
+		return inspect.Finished(stranger), string(stranger.Status.Phase), err
 	})
 	if err == nil && stranger.Status.Phase != corev1.PodSucceeded {
 		err = fmt.Errorf("not all requests were answered: %s", r.Kubectl(ctx, "logs", stranger.Name, "-n", stranger.Namespace))
@@ -126,7 +127,7 @@ func (r *release) routes(ctx context.Context) (urls []string, err error) {
 	if err := errors.Join(r.Client.Get(ctx, client.ObjectKey{Name: "pacer"}, &config), r.Client.List(ctx, &pods, client.InNamespace(v1alpha1.Namespace))); err != nil {
 		return nil, fmt.Errorf("reading the installation: %w", err)
 	}
-	paths := sets.New(status.BudgetsPath, kube.GatePath, "/remove-namespace", "/metrics", "/healthz", "/readyz")
+	paths := sets.New(status.BudgetsPath, workload.GatePath, "/remove-namespace", "/metrics", "/healthz", "/readyz")
 	for _, hook := range config.Webhooks {
 		paths.Insert(*hook.ClientConfig.Service.Path)
 	}

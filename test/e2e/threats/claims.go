@@ -12,9 +12,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/manifests"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/kube"
 )
 
 // section is a heading of the threat model, with the users that it is about.
@@ -258,7 +258,7 @@ func (t *targets) changePolicy() attempt {
 func (t *targets) prePull(change func(*corev1.PodSpec)) attempt {
 	pod := t.pullingPod(t.out.pod.Namespace)
 	pod.OwnerReferences = []metav1.OwnerReference{{
-		APIVersion: v1alpha1.GroupVersion().String(), Kind: kube.PrePullKind, Name: "any", UID: "any", Controller: new(true)}}
+		APIVersion: v1alpha1.GroupVersion().String(), Kind: inspect.PrePullKind, Name: "any", UID: "any", Controller: new(true)}}
 	pod.Spec.SchedulingGates = []corev1.PodSchedulingGate{{Name: v1alpha1.Gate}}
 	change(&pod.Spec)
 	return create(pod)

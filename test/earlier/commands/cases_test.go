@@ -23,7 +23,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
-	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/plugin"
 	"github.com/pullpace/pace/plugin/cluster"
 )
@@ -141,7 +141,7 @@ func (in inputs) connect(t *testing.T, parts string) *cluster.Cluster {
 	}
 	byName := func(o client.Object) []string { return []string{o.GetName()} }
 	builder.WithIndex(&appsv1.Deployment{}, "metadata.name", byName)
-	builder.WithIndex(kube.NewRollout(), "metadata.name", byName)
+	builder.WithIndex(workload.NewRollout(), "metadata.name", byName)
 	builder.WithIndex(&corev1.Pod{}, "spec.nodeName", func(o client.Object) []string { return []string{o.(*corev1.Pod).Spec.NodeName} })
 	builder.WithIndex(&corev1.Pod{}, "status.phase", func(o client.Object) []string { return []string{string(o.(*corev1.Pod).Status.Phase)} })
 	builder.WithIndex(&corev1.Event{}, "type", func(o client.Object) []string { return []string{o.(*corev1.Event).Type} })

@@ -1,0 +1,41 @@
+package inspect
+
+import (
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
+)
+
+// Draining reports whether somebody has closed a node in order to move its pods. After any other eviction, the replacement may
+// return to the same node.
+func Draining(n *corev1.Node) bool {
+	return n.Spec.Unschedulable || n.DeletionTimestamp != nil || hasTaint(n, "karpenter.sh/disrupted", "ToBeDeletedByClusterAutoscaler")
+}
+
+// reclaimed reports whether the machine of a node is about to stop, whatever happens to its pods. The taints are those of Kubernetes,
+// GKE and the AWS Node Termination Handler, and the conditions are those of AKS.
+func reclaimed(n *corev1.Node) bool {
+	return HasCondition(n, "VMEventScheduled") || HasCondition(n, "PreemptScheduled") || hasTaint(n,
+		corev1.TaintNodeOutOfService, "node.cloudprovider.kubernetes.io/shutdown", "cloud.google.com/impending-node-termination",
+		"aws-node-termination-handler/spot-itn", "aws-node-termination-handler/scheduled-maintenance",
+		"aws-node-termination-handler/asg-lifecycle-termination")
+}
+
+func hasTaint(n *corev1.Node, keys ...string) bool {
+	return slices.ContainsFunc(n.Spec.Taints, func(t corev1.Taint) bool { return slices.Contains(keys, t.Key) })
+}
+
+// DrainMayWait reports whether a node is being drained, and would keep its pods running during a hold.
+func DrainMayWait(n *corev1.Node) bool { return Draining(n) && EvictionMayWait(n) }
+
+// EvictionMayWait reports whether a node would keep its pods running during a hold, and nobody has exempted it.
+func EvictionMayWait(n *corev1.Node) bool {
+	return !IsNotReady(n) && !reclaimed(n) && !NeverPullsFirst(n.Annotations)
+}
+
+func NeverPullsFirst(annotations map[string]string) bool {
+	own, _ := v1alpha1.ParsePullFirst(annotations[v1alpha1.AnnotationPullFirst])
+	return own == v1alpha1.PullFirstNever
+}

@@ -1,0 +1,107 @@
+package tracking
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/workload"
+	"github.com/pullpace/pace/internal/pullfirst"
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/core/quota"
+)
+
+// daemonTracker does what only the held rollouts of DaemonSets need, mostly because their controller picks the pods to delete at random.
+type daemonTracker struct {
+	nodes     *nodeState
+	pods      *podState
+	groups    *groupState
+	workloads *workloadState
+	policies  *policyState
+	deletions *deletionState
+}
+
+// wakeEvery is how often a DaemonSet's controller is woken while it could delete a released pod. It backs off when it picks one that is held.
+const wakeEvery = 2 * time.Second
+
+// noteAwaited updates since when the new pods of a DaemonSet may be waiting for the kept ones.
+func (t *daemonTracker) noteAwaited(now time.Time, key heldKey) {
+	set, isDaemonSet := t.workloads.knownWorkload(key.Owner).object().(*appsv1.DaemonSet)
+	if !isDaemonSet {
+		return
+	}
+	marked := t.deletions.marked[key]
+	count := pullfirst.Daemons{Old: countFunc(marked, func(p *markedPod) bool { return !p.terminating }), Ready: int(set.Status.NumberReady)}
+	if count.Old > 0 {
+		for id := range t.groups.runningPods(key.Owner) {
+			if marked[id] == nil {
+				count.New++
+			}
+		}
+	}
+	rollout := t.deletions.rollouts[key]
+	rollout.awaitedSince = cmp.Or(rollout.awaitedSince, now)
+	if !count.MayAwaitOldPods() {
+		rollout.awaitedSince = time.Time{}
+	}
+}
+
+// advance follows the transition of the holds.
+func (t *daemonTracker) advance(now time.Time, key heldKey, out *Deletions) {
+	set, isDaemonSet := t.workloads.knownWorkload(key.Owner).object().(*appsv1.DaemonSet)
+	if !isDaemonSet {
+		return
+	}
+	t.wake(now, key, set, out)
+	for id, d := range inOrder(t.deletions.rollouts[key].deletions) {
+		if kept := t.pods.byID[id]; kept != nil && d.needsPolicy() {
+			t.markOutdated(now, set, kept.object(), out)
+			return
+		}
+	}
+}
+
+// markOutdated marks all pods of the same revision as one whose replacement fails. The API server keeps only marked pods, and the
+// controller may pick any other while the webhook is down.
+func (t *daemonTracker) markOutdated(now time.Time, set *appsv1.DaemonSet, failing *corev1.Pod, out *Deletions) {
+	next, _ := t.policies.rules.NextPod(set, t.pods.namespace(set.Namespace).object, failing)
+	mark := v1alpha1.DeletionMark{Revision: next.Revision, Since: now.UTC().Truncate(time.Second), State: v1alpha1.DeletionQueued, Risk: string(pullfirst.OthersHeld)}
+	for id, p := range inOrder(t.groups.runningPods(next.Owner)) {
+		if _, hasMark := t.deletions.keyOf[id]; hasMark {
+			continue
+		}
+		pod := p.object()
+		if node := t.nodes.byID[p.announced.Node]; node != nil && workload.RevisionOf(pod) == workload.RevisionOf(failing) && inspect.FitsNode(next.Spec, node.object) {
+			out.Marks = append(out.Marks, MarkChange{Pod: pod, Mark: mark, Until: mark.Since.Add(next.MaxHold), ByPolicy: true})
+		}
+	}
+}
+
+// wake touches a released pod while the DaemonSet may delete another one.
+func (t *daemonTracker) wake(now time.Time, key heldKey, set *appsv1.DaemonSet, out *Deletions) {
+	if int(set.Status.NumberUnavailable) >= workload.DaemonsAtOnce(set) {
+		return // its next pod that becomes Ready wakes it
+	}
+	rollout := t.deletions.rollouts[key]
+	for _, id := range slices.Sorted(maps.Keys(rollout.deletions)) {
+		p := t.deletions.marked[key][id]
+		if p == nil || p.terminating || p.mark.State != v1alpha1.DeletionReleased {
+			continue
+		}
+		due := quota.Later(rollout.wokenAt, p.mark.WokenAt).Add(wakeEvery)
+		if now.Before(due) {
+			out.RecheckAt = quota.Earlier(out.RecheckAt, due)
+			return
+		}
+		rollout.wokenAt = now
+		next := p.mark
+		next.WokenAt = now.UTC()
+		out.Marks = append(out.Marks, MarkChange{Pod: p.ref.Unpack(), Mark: next})
+		return
+	}
+}

@@ -1,0 +1,119 @@
+package tracking
+
+import (
+	"slices"
+	"time"
+
+	"github.com/pullpace/pace/internal/kube/workload"
+	"github.com/pullpace/pace/internal/pullfirst"
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/core"
+)
+
+// listMarks lists the pods of a workload whose marks are out of date, and its failure if it has one.
+func (s *deletionState) listMarks(now time.Time, key heldKey, out *Deletions) {
+	rollout := s.rollouts[key]
+	marked := s.marked[key]
+	failure, fails := firstFailure(key, rollout)
+	if fails {
+		out.addFailing(failure)
+	}
+	for _, p := range inOrder(marked) {
+		if p.lingers() {
+			out.Marks = append(out.Marks, MarkChange{Pod: p.ref.Unpack()})
+		}
+	}
+	for id, d := range inOrder(rollout.deletions) {
+		p := marked[id]
+		if p == nil || p.terminating {
+			continue
+		}
+		next := MarkChange{Mark: nextMark(now, key, d, p.mark), Failure: failure, Until: d.hold.Terms.Until, ByPolicy: d.needsPolicy()}
+		next.HasGatedReplacement = d.hold.PreparedNode() && !key.drain && key.Kind == workload.DeploymentKind && len(s.gated[key.Owner]) > 0
+		if d.fails() {
+			next.Failure = d.failing(key.Owner)
+		}
+		if d.isHeld() {
+			out.Held[next.Mark.State]++
+		}
+		if drain := next.Mark.Drain; fails && now.Before(drain.Until) {
+			waiting := failure
+			waiting.Drained = core.NodeID(drain.Node)
+			waiting.Until = drain.Until
+			waiting.OfRollout = true
+			out.addFailing(waiting)
+		}
+		if next.differsFrom(p) {
+			next.Pod = p.ref.Unpack()
+			out.Marks = append(out.Marks, next)
+		}
+	}
+}
+
+// addFailing lists a failure, unless one is listed for the same workload and drain.
+func (d *Deletions) addFailing(failure FailingReplacement) {
+	if !slices.ContainsFunc(d.Failing, failure.IsAbout) {
+		d.Failing = append(d.Failing, failure)
+	}
+}
+
+// IsAbout reports whether another failure concerns the same workload and the same drain, if any.
+func (f FailingReplacement) IsAbout(other FailingReplacement) bool {
+	return f.Owner == other.Owner && f.Drained == other.Drained
+}
+
+// nextMark returns the stored form of a hold. It has fewer states, because each change is a write and wakes the pod's controller.
+func nextMark(now time.Time, key heldKey, d *heldDeletion, mark v1alpha1.DeletionMark) v1alpha1.DeletionMark {
+	mark.Node = string(d.target.node)
+	mark.Failure = v1alpha1.FailedPull{}
+	mark.Reason = ""
+	mark.Drain = d.waitingDrain
+	switch h := d.hold; {
+	case !d.isHeld():
+		mark.State = v1alpha1.DeletionReleased
+		mark.Reason = string(h.Reason())
+		mark.WokenAt = now.UTC()
+	case h.State() == pullfirst.AwaitsSibling:
+		mark.State = v1alpha1.DeletionPulling
+		mark.Reason = v1alpha1.AwaitsSibling
+	case d.isRejected():
+		mark.State = v1alpha1.DeletionFailing
+		mark.Reason = v1alpha1.ReplacementRejected
+	case d.fails():
+		mark.State = v1alpha1.DeletionFailing
+		mark.Failure = v1alpha1.FailedPull{Image: string(d.failure.Image), Class: string(d.failure.Class)}
+		if !h.Blocked() && !key.drain {
+			mark.Reason = v1alpha1.NotPrePulled
+		}
+	case h.Blocked() && (key.Kind == workload.DeploymentKind || !now.Before(h.Terms.Until)):
+		mark.State = v1alpha1.DeletionFailing // it waits for the node that fails, and so has no deadline either
+	case slices.Contains([]pullfirst.State{pullfirst.Resolving, pullfirst.Queued, pullfirst.Unproven}, h.State()):
+		mark.State = v1alpha1.DeletionQueued
+	default:
+		mark.State = v1alpha1.DeletionPulling
+	}
+	return mark
+}
+
+// differsFrom reports whether the change is worth a write.
+func (c MarkChange) differsFrom(p *markedPod) bool {
+	if c.Mark.State != p.mark.State || c.Mark.State == v1alpha1.DeletionReleased {
+		return c.Mark.State != p.mark.State
+	}
+	showsNode := c.Mark.Drains() || c.Mark.State != v1alpha1.DeletionQueued
+	return showsNode && c.Mark.Node != p.mark.Node || c.Mark.Failure != p.mark.Failure || c.Mark.Reason != p.mark.Reason ||
+		!c.Until.Truncate(time.Second).Equal(p.until) || c.ByPolicy != p.byPolicy || !c.Mark.Drain.Until.Equal(p.mark.Drain.Until)
+}
+
+func firstFailure(key heldKey, rollout *heldRollout) (FailingReplacement, bool) {
+	var first core.PodID
+	for id, d := range rollout.deletions {
+		if d.fails() && (first == "" || id < first) {
+			first = id
+		}
+	}
+	if first == "" {
+		return FailingReplacement{}, false
+	}
+	return rollout.deletions[first].failing(key.Owner), true
+}

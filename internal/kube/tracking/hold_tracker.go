@@ -1,0 +1,174 @@
+package tracking
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/workload"
+	"github.com/pullpace/pace/internal/pullfirst"
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/quota"
+)
+
+// holdTracker does what held deletions and held evictions have in common. It collects the facts of each hold, lets
+// [pullfirst.Rollout.Next] decide, and lists the marks that follow from that.
+type holdTracker struct {
+	pods      *podState
+	workloads *workloadState
+	deletions *deletionState
+	previews  *previewTracker
+	targets   *targetTracker
+	prePulls  *prePullTracker
+	siblings  *siblingTracker
+}
+
+// holdOf returns the hold of a marked pod, and notes if somebody else has ended it.
+func (t *holdTracker) holdOf(key heldKey, id core.PodID) *heldDeletion {
+	rollout := t.deletions.rollouts[key]
+	p := t.deletions.marked[key][id]
+	d := rollout.deletions[id]
+	if d == nil || !d.hold.Terms.Since.Equal(p.mark.Since) { // the mark was removed, and the webhook has made a new one
+		t.forget(rollout, id)
+		d = newHeldDeletion(p)
+		rollout.deletions[id] = d
+	}
+	isReleased := p.mark.State == v1alpha1.DeletionReleased
+	d.heldAgain = d.heldAgain && isReleased
+	switch {
+	case isReleased && !d.heldAgain:
+		d.hold.Facts.EndedAs = cmp.Or(core.Reason(p.mark.Reason), core.Budget)
+	case rollout.overridden, ordersNow(p.override, p.mark.Since), ordersNow(t.workloads.knownWorkload(key.Owner).override, p.mark.Since):
+		d.hold.Facts.EndedAs = core.Override
+	}
+	return d
+}
+
+// prepare sees to it that a node which can take the replacement has its images, or pulls them.
+func (t *holdTracker) prepare(now time.Time, key heldKey, d *heldDeletion, kept *trackedPod) {
+	t.prePulls.follow(t.deletions.rollouts[key], d, kept)
+	d.hold.Facts.Rejected = d.replacement.rejection != "" && !key.drain
+	if !d.replacement.resolved {
+		return
+	}
+	next, movesOn := t.targets.alternativeFor(now, kept, d)
+	if !movesOn {
+		next = t.targets.targetFor(kept, d)
+	}
+	// A guess does not overrule the pre-pull pod of an earlier leader.
+	isOutdated := d.pulls != d.replacement.pulls && !d.replacement.preview.Guessed
+	if next.node != d.target.node || isOutdated {
+		t.prePulls.reset(d)
+	}
+	d.target = next
+	d.pulls = d.replacement.pulls
+	facts := &d.hold.Facts
+	switch {
+	case next.node == "":
+		facts.PrePull = pullfirst.NoNode
+	case (facts.PrePull == pullfirst.Unresolved || key.drain) && t.targets.isWarm(kept, d):
+		t.prePulls.drop(d)
+		facts.PrePull = pullfirst.Succeeded
+	case movesOn:
+		t.prePulls.retry(now, d, kept, t.deletions.marked[key][kept.id].mark)
+	case facts.PrePull == pullfirst.Unresolved:
+		t.prePulls.queue(now, d, kept, t.deletions.marked[key][kept.id].mark)
+	}
+}
+
+// advance takes the holds of a workload to their next states. surplus is [pullfirst.Rollout.Surplus].
+func (t *holdTracker) advance(now time.Time, key heldKey, held []core.PodID, surplus int, out *Deletions) {
+	rollout := t.deletions.rollouts[key]
+	marked := t.deletions.marked[key]
+	rule := pullfirst.Rollout{
+		Together: key.Kind == workload.DeploymentKind && !key.drain, Proven: rollout.proven, Stalled: rollout.stalled,
+		Surplus: surplus, AwaitedSince: rollout.awaitedSince,
+	}
+	for _, id := range held {
+		d := rollout.deletions[id]
+		if d.replacement != nil {
+			d.replacement.tellProbe(now, d)
+		}
+		rule.Holds = append(rule.Holds, d.hold)
+		rollout.late = rollout.late || d.hold.IsLate(now)
+	}
+	if len(held) > 0 && !key.drain {
+		rule.Late = rollout.late
+		rule.Siblings = t.siblings.restarting(key.Owner, rule.Holds[0].Terms.Since)
+	}
+	if rule.Together {
+		rule.Unasked = t.workloads.knownWorkload(key.Owner).surplusPods() - countFunc(marked, func(p *markedPod) bool { return !p.terminating })
+	}
+	holds, recheckAt := rule.Next(now)
+	out.RecheckAt = quota.Earlier(out.RecheckAt, recheckAt)
+	for i, id := range held {
+		d := rollout.deletions[id]
+		d.hold = holds[i]
+		switch kept := t.pods.byID[id]; {
+		case !d.isHeld():
+			t.noteRelease(now, rollout, d, kept)
+		case d.hold.State() == pullfirst.Retrying:
+			d.search = pullfirst.Search[core.NodeID]{} // the nodes that have failed may succeed now
+			t.prePulls.retry(now, d, kept, marked[id].mark)
+		case d.hold.WantsProbe() && (d.replacement.resolved || d.hold.State() == pullfirst.Unproven):
+			t.previews.askRegistry(now, d.replacement, kept, func() []inspect.Pull { return t.targets.requested(kept, d) }, out)
+		}
+	}
+	t.deletions.listMarks(now, key, out)
+	t.forgetDeleted(now, marked, rollout, out)
+}
+
+func (t *holdTracker) noteRelease(now time.Time, rollout *heldRollout, d *heldDeletion, kept *trackedPod) {
+	rollout.releasedAt = now
+	rollout.stalled = rollout.stalled || d.hold.Reason() == pullfirst.NotStarted
+	rollout.proven = rollout.proven || d.hold.Reason() == core.Warm
+	if !d.hold.Reserves() {
+		t.prePulls.drop(d)
+	}
+	if pod := kept.object(); d.hold.PreparedNode() && d.target.node != "" && !d.target.onlyProves && kept.owner().Kind != workload.DaemonSetKind {
+		prepared := &preparedNode{node: d.target.node, predecessor: kept.id, name: pod.Name, revision: workload.RevisionOf(pod), requests: d.target.requests}
+		rollout.prepared = append(rollout.prepared, prepared)
+	}
+}
+
+// ordersNow reports whether an order releases at once what was held at some time.
+func ordersNow(text string, since time.Time) bool {
+	if text == "" {
+		return false
+	}
+	order, err := v1alpha1.ParseOrder(text)
+	return err == nil && order.Now && !order.At.Before(since.Truncate(time.Second))
+}
+
+// forgetDeleted drops the deletions whose pods have been deleted, or have lost their mark.
+func (t *holdTracker) forgetDeleted(now time.Time, marked map[core.PodID]*markedPod, rollout *heldRollout, out *Deletions) {
+	for id, d := range inOrder(rollout.deletions) {
+		p := marked[id]
+		switch {
+		case p != nil && !p.terminating:
+		case !d.hold.Reserves():
+			t.prePulls.drop(d)
+			if p == nil || d.isHeld() {
+				delete(rollout.deletions, id)
+			}
+		case p != nil: // the unit stays reserved while the pod exits
+		case !d.goneAt.IsZero() && now.Sub(d.goneAt) >= pullfirst.ReplacedWithin:
+			t.prePulls.drop(d)
+			delete(rollout.deletions, id)
+		default:
+			d.goneAt = cmp.Or(d.goneAt, now)
+			out.RecheckAt = quota.Earlier(out.RecheckAt, d.goneAt.Add(pullfirst.ReplacedWithin))
+		}
+	}
+}
+
+// forget drops a deletion whose pod stays, together with the node that was prepared for its replacement.
+func (t *holdTracker) forget(rollout *heldRollout, id core.PodID) {
+	if d := rollout.deletions[id]; d != nil {
+		t.prePulls.drop(d)
+		delete(rollout.deletions, id)
+	}
+	rollout.prepared = slices.DeleteFunc(rollout.prepared, func(n *preparedNode) bool { return n.predecessor == id })
+}

@@ -1,0 +1,17 @@
+package tracking
+
+import (
+	"testing"
+
+	"github.com/pullpace/pace/internal/kube/ruleset"
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
+)
+
+func mustRules(t *testing.T, budgets []v1alpha1.PullBudget, policies ...v1alpha1.PacePolicy) *ruleset.Rules {
+	t.Helper()
+	r, err := ruleset.NewRules(budgets, policies)
+	if err != nil {
+		t.Fatalf("NewRules: %v", err)
+	}
+	return r
+}

@@ -1,0 +1,40 @@
+package tracking
+
+import (
+	"math"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/pullpace/pace/internal/kube/workload"
+	"github.com/pullpace/pace/pacer/intake"
+)
+
+// KeepsOldPods is [intake.Workload.KeepsOldPods] for a Deployment whose new template is being written. sets may include the
+// ReplicaSets of others.
+func KeepsOldPods(d *appsv1.Deployment, sets []appsv1.ReplicaSet, imagesGone func() bool) bool {
+	var w intake.Workload[*corev1.PodTemplateSpec]
+	var reused *workload.SetRevision
+	for i := range sets {
+		if !metav1.IsControlledBy(&sets[i], d) {
+			continue
+		}
+		var set replicaSet
+		set.observe(&sets[i])
+		w.Revisions = append(w.Revisions, &set.SetRevision)
+		if workload.SameTemplate(d, set.Template) {
+			reused = &set.SetRevision
+		}
+	}
+	if reused == nil {
+		return true
+	}
+	if w.Current(reused) {
+		return false // no rollout begins: the template that it replaces never got a ReplicaSet
+	}
+	// The Deployment controller is about to give it the highest number.
+	reused.Number = math.MaxInt
+	reused.Returned = true
+	return w.KeepsOldPods(reused, imagesGone)
+}

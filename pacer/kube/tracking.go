@@ -1,0 +1,75 @@
+package kube
+
+import (
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/pullpace/pace/internal/kube/tracking"
+	"github.com/pullpace/pace/pacer/core/engine"
+)
+
+// Deprecated: this is now internal to Pace.
+type (
+	PacedImage         = tracking.PacedImage
+	Deletions          = tracking.Deletions
+	WaitingReplacement = tracking.WaitingReplacement
+	MarkChange         = tracking.MarkChange
+	FailingReplacement = tracking.FailingReplacement
+	Passed             = tracking.Passed
+	FailingPull        = tracking.FailingPull
+	Hint               = tracking.Hint
+	ToGuard            = tracking.ToGuard
+	GrowingWorkload    = tracking.GrowingWorkload
+	Guard              = tracking.Guard
+	Freed              = tracking.Freed
+	ShadowHold         = tracking.ShadowHold
+	NodeRelease        = tracking.NodeRelease
+	WaitingNode        = tracking.WaitingNode
+	ProbeRequest       = tracking.ProbeRequest
+	ProbedImage        = tracking.ProbedImage
+	ProbeResult        = tracking.ProbeResult
+	Tracker            = tracking.Tracker
+	NodeRequest        = tracking.NodeRequest
+	Trimmer            = tracking.Trimmer
+	Claim              = tracking.Claim
+)
+
+// Deprecated: this is now internal to Pace.
+func AsRolledOut(d *appsv1.Deployment, sets []appsv1.ReplicaSet) *appsv1.Deployment {
+	return tracking.AsRolledOut(d, sets)
+}
+
+// Deprecated: this is now internal to Pace.
+func Guards(in ToGuard) []Guard {
+	return tracking.Guards(in)
+}
+
+// Deprecated: this is now internal to Pace.
+func ReadPullEvent(e *corev1.Event) (engine.PullSeen, bool) {
+	return tracking.ReadPullEvent(e)
+}
+
+// Deprecated: this is now internal to Pace.
+func KeepsOldPods(d *appsv1.Deployment, sets []appsv1.ReplicaSet, imagesGone func() bool) bool {
+	return tracking.KeepsOldPods(d, sets, imagesGone)
+}
+
+// Deprecated: this is now internal to Pace.
+func NewTracker() *Tracker {
+	return tracking.NewTracker()
+}
+
+// Deprecated: this is now internal to Pace.
+func NewTrimmer() *Trimmer {
+	return tracking.NewTrimmer()
+}
+
+// Deprecated: this is now internal to Pace.
+func TrimNamespace(object any) (any, error) {
+	return tracking.TrimNamespace(object)
+}
+
+// Deprecated: this is now internal to Pace.
+func TrimArgo(object any) (any, error) {
+	return tracking.TrimArgo(object)
+}
