@@ -231,7 +231,8 @@ func (o *installOptions) loadImage(ctx context.Context, c *cluster.Cluster, node
 	return nil
 }
 
-// loader returns the command that loads an image into the nodes of a cluster. Its tool names the context.
+// loader returns the command that loads an image into the nodes of a cluster. The name of the kubeconfig context shows
+// which tool created the cluster.
 func loader(c *cluster.Cluster, nodes []corev1.Node) ([]string, error) {
 	if name, ok := strings.CutPrefix(c.Context, "kind-"); ok {
 		return []string{"kind", "load", "image-archive", toolFile, "--name", name}, nil

@@ -17,7 +17,7 @@ func managerOf(p *v1alpha1.PacePolicy) *view.PolicyManager {
 		return nil
 	}
 	manager := &view.PolicyManager{Tool: found.Tool, Object: found.Object, Field: "spec.mode"}
-	// Pace's chart marks its policy like this. Any other chart has values of its own.
+	// Pace's own chart gives its policy this name and annotation. For any other chart, Pace does not know which value sets the mode.
 	if p.Name == installation.DefaultPolicyName && p.Annotations["helm.sh/resource-policy"] == "keep" {
 		manager.Field = view.ChartModeValue
 	}

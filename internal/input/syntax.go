@@ -121,8 +121,8 @@ func (s search) failingLines() (first, last int, failed bool) {
 	return 0, 0, false
 }
 
-// suspects returns the lines that may have the slip, the likeliest first: the failing lines, and the lines above them
-// that decide how far those must be indented.
+// suspects returns the lines that may have the mistake, the likeliest first. These are the lines at which the parser fails, and the
+// lines above them that set their indentation.
 func (s search) suspects(first, last int) []int {
 	const mostBelow, mostAbove = 8, 24
 	suspects := []int{first}

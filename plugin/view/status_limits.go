@@ -26,7 +26,8 @@ type statusLimits struct {
 	accounts, workloads, nodes  int
 	problems, warnings, learned int
 	down, deletions             int
-	// downDetails and deletionDetails are how many of those get the kubelet's message, and the latter their commands.
+	// downDetails and deletionDetails are how many down services and held deletions are shown with the kubelet's message. These
+	// deletions also get their commands.
 	downDetails, deletionDetails int
 	// health is 1 if every part of Pace has a line, and 0 if the healthy parts share one.
 	health int

@@ -85,7 +85,7 @@ type spareAccount struct {
 	limit core.Units // 0: the registry reports none
 	// rollout is what new images for all running pods would cost, on as many nodes as now.
 	rollout core.Units
-	// refillsSoon says that what copies take is back within [QuietFor].
+	// refillsSoon says that the quota which spare copies use is restored within [QuietFor].
 	refillsSoon bool
 }
 

@@ -15,8 +15,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// Start watches the objects of the kind of an empty list until ctx ends, and calls notify after each change. It retries failed
-// requests for ever.
+// Start watches objects until ctx ends, and calls notify after each change. kind is an empty list, such as a PodList, that says which
+// objects to watch. Failed requests are retried without limit.
 func Start(ctx context.Context, c client.WithWatch, kind client.ObjectList, notify func(), opts ...client.ListOption) (cache.Store, cache.InformerSynced) {
 	store, informer := cache.NewInformerWithOptions(cache.InformerOptions{
 		ListerWatcher: newListWatch(c, kind, opts),
