@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/internal/kube/ruleset"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/manifests"
 	"github.com/pullpace/pace/plugin/cluster"
@@ -251,21 +252,13 @@ func (o *rolloutOptions) runInPlace(ctx context.Context, c *cluster.Cluster) err
 		return o.watchInPlace(ctx, c, obj)
 	}
 	before := obj.DeepCopyObject().(client.Object)
-	asDeployment := &appsv1.Deployment{TypeMeta: metav1.TypeMeta{Kind: string(o.Target.Kind)}}
-	var template *corev1.PodTemplateSpec
-	onDelete := false // a pod changes only after somebody deletes the old one
-	switch w := obj.(type) {
-	case *appsv1.DaemonSet:
-		asDeployment.ObjectMeta, template = w.ObjectMeta, &w.Spec.Template
-		onDelete = w.Spec.UpdateStrategy.Type == appsv1.OnDeleteDaemonSetStrategyType
-	case *appsv1.StatefulSet:
-		asDeployment.ObjectMeta, template = w.ObjectMeta, &w.Spec.Template
-		asDeployment.Spec.Replicas = w.Spec.Replicas
-		onDelete = w.Spec.UpdateStrategy.Type == appsv1.OnDeleteStatefulSetStrategyType
-		if w.Spec.UpdateStrategy.Type == appsv1.RecreateStatefulSetStrategyType {
-			o.s.Notef("Warning: strategy Recreate deletes every pod first, so %s is unavailable until a new pod is ready", o.Target)
-		}
+	if set, isSet := obj.(*appsv1.StatefulSet); isSet && set.Spec.UpdateStrategy.Type == appsv1.RecreateStatefulSetStrategyType {
+		o.s.Notef("Warning: strategy Recreate deletes every pod first, so %s is unavailable until a new pod is ready", o.Target)
 	}
+	template, replicas := workload.TemplateOf(obj)
+	asDeployment := &appsv1.Deployment{TypeMeta: metav1.TypeMeta{Kind: string(o.Target.Kind)}}
+	asDeployment.ObjectMeta = *obj.(metav1.ObjectMetaAccessor).GetObjectMeta().(*metav1.ObjectMeta)
+	asDeployment.Spec.Replicas = new(int32(replicas))
 	asDeployment.Spec.Template = *template
 	if err := o.edit(ctx, c, asDeployment); err != nil {
 		return err
@@ -289,7 +282,7 @@ func (o *rolloutOptions) runInPlace(ctx context.Context, c *cluster.Cluster) err
 	if err := cluster.PatchLocked(ctx, c.Client, before, obj); err != nil {
 		return fmt.Errorf("starting the rollout: %w", err)
 	}
-	if onDelete {
+	if workload.UpdatesOnDelete(obj) {
 		o.s.Notef("%s has the update strategy OnDelete, so each pod is updated only after you delete it", o.Target)
 		return nil
 	}
@@ -322,10 +315,12 @@ func (o *rolloutOptions) watchInPlace(ctx context.Context, c *cluster.Cluster, o
 		return o.drawInPlace(ctx, c, obj, wait)
 	}
 	return o.s.WaitUntilDone(ctx, c.Client, obj, wait, func() (string, error) {
-		current := false
-		model.New, model.Ready, model.Wanted, current = workloads.PodCounts(obj)
+		pods := workload.CountsOf(obj)
+		model.New = pods.Updated
+		model.Ready = pods.Ready
+		model.Wanted = pods.Wanted
 		model.At = o.s.Env.Now()
-		if !current {
+		if !pods.Observed {
 			return model.State, nil
 		}
 		model.HeldDeletion = o.heldDeletion(ctx, c)

@@ -114,8 +114,6 @@ func (o *objects) observeObject(now time.Time, c change) []engine.Event {
 			return tracker.NodeGone(object.Name)
 		case *appsv1.DaemonSet:
 			return tracker.DaemonSetGone(now, object.Namespace, object.Name)
-		case *appsv1.StatefulSet:
-			return tracker.StatefulSetGone(object.Namespace, object.Name)
 		case *appsv1.Deployment:
 			return tracker.DeploymentGone(object.Namespace, object.Name)
 		case *appsv1.ReplicaSet:
@@ -131,8 +129,6 @@ func (o *objects) observeObject(now time.Time, c change) []engine.Event {
 		return tracker.Node(now, object)
 	case *appsv1.DaemonSet:
 		return tracker.DaemonSet(now, object)
-	case *appsv1.StatefulSet:
-		return tracker.StatefulSet(object)
 	case *appsv1.Deployment:
 		return tracker.Deployment(object)
 	case *appsv1.ReplicaSet:
@@ -144,7 +140,13 @@ func (o *objects) observeObject(now time.Time, c change) []engine.Event {
 	case *batchv1.Job:
 		return tracker.Job(now, object)
 	}
-	return nil
+	switch kind := workload.KindName(c.object); {
+	case !workload.Is[workload.Set](kind):
+		return nil
+	case c.gone:
+		return tracking.ForgetSet(tracker, workload.Owner{Kind: kind, Namespace: c.object.GetNamespace(), Name: c.object.GetName()})
+	}
+	return tracking.ObserveSet(tracker, c.object)
 }
 
 // observeOptional takes in objects of Argo Rollouts and Karpenter.

@@ -43,9 +43,9 @@ func permittedKinds(withoutPacing bool) []client.Object {
 // watchedKinds returns an empty object of each kind that every cluster has and that the turn watches.
 func watchedKinds() []client.Object {
 	watched := []client.Object{&corev1.Namespace{}, &v1alpha1.PacePolicy{}, &v1alpha1.PullBudget{}}
-	for _, workload := range workload.Kinds() {
-		if workload.Watched {
-			watched = append(watched, workload.Object)
+	for _, kind := range workload.Kinds() {
+		if kind.Watched {
+			watched = append(watched, kind.Object)
 		}
 	}
 	return append(watched, &corev1.Node{}, &corev1.Pod{})

@@ -45,21 +45,6 @@ func DeploymentCase(d *appsv1.Deployment, namespace *corev1.Namespace) Case {
 }
 
 // Deprecated: this is now internal to Pace.
-func ByOwnController(user string, pod *corev1.Pod) bool {
-	return ruleset.ByOwnController(user, pod)
-}
-
-// Deprecated: this is now internal to Pace.
-func ReturnsUpdated(workload client.Object, p *corev1.Pod) bool {
-	return ruleset.ReturnsUpdated(workload, p)
-}
-
-// Deprecated: this is now internal to Pace.
-func ReturnsFromNewestTemplate(workload client.Object, set *appsv1.ReplicaSet, p *corev1.Pod) bool {
-	return ruleset.ReturnsFromNewestTemplate(workload, set, p)
-}
-
-// Deprecated: this is now internal to Pace.
 func Propose(uses map[string]*RegistryUse, known Known) (proposals []Proposal, notes []string) {
 	return ruleset.Propose(uses, known)
 }
@@ -112,11 +97,6 @@ func DryRunPod(workload client.Object, running *corev1.Pod) *corev1.Pod {
 // Deprecated: this is now internal to Pace.
 func DryRunOfRunning(running, replacement *corev1.Pod) *corev1.Pod {
 	return ruleset.DryRunOfRunning(running, replacement)
-}
-
-// Deprecated: this is now internal to Pace.
-func ControllerLabels() []string {
-	return ruleset.ControllerLabels()
 }
 
 // Deprecated: this is now internal to Pace.

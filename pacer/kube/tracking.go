@@ -15,7 +15,7 @@ type (
 	WaitingReplacement = tracking.WaitingReplacement
 	MarkChange         = tracking.MarkChange
 	FailingReplacement = tracking.FailingReplacement
-	Passed             = tracking.Passed
+	Passed             = tracking.ShadowHold
 	FailingPull        = tracking.FailingPull
 	Hint               = tracking.Hint
 	ToGuard            = tracking.ToGuard

@@ -145,7 +145,8 @@ func Moves(p *corev1.Pod) bool {
 
 // Deprecated: this is now internal to Pace.
 func HasLeftRevision(s *appsv1.StatefulSet, pod *corev1.Pod) bool {
-	return workload.HasLeftRevision(s, pod)
+	set, _ := workload.As[workload.Ordered](s)
+	return set.HasLeftRevision(pod)
 }
 
 // Deprecated: this is now internal to Pace.
@@ -186,4 +187,24 @@ func HasDeadline(j *batchv1.Job) bool {
 // Deprecated: this is now internal to Pace.
 func JobPods(j *batchv1.Job) int {
 	return workload.JobPods(j)
+}
+
+// Deprecated: this is now internal to Pace.
+func ByOwnController(user string, pod *corev1.Pod) bool {
+	return workload.ByOwnController(user, pod)
+}
+
+// Deprecated: this is now internal to Pace.
+func ReturnsUpdated(object client.Object, p *corev1.Pod) bool {
+	return workload.ReturnsUpdated(object, p)
+}
+
+// Deprecated: this is now internal to Pace.
+func ReturnsFromNewestTemplate(object client.Object, set *appsv1.ReplicaSet, p *corev1.Pod) bool {
+	return workload.ReturnsFromNewestTemplate(object, set, p)
+}
+
+// Deprecated: this is now internal to Pace.
+func ControllerLabels() []string {
+	return workload.ControllerLabels()
 }

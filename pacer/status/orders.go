@@ -59,7 +59,7 @@ func normalized(r v1alpha1.OverrideRecord) v1alpha1.OverrideRecord {
 // Ordered reports whether an object has an order on it.
 func Ordered(object client.Object) bool {
 	marks := object.GetAnnotations()
-	return shortKinds[workload.KindName(object)] != "" && marks[v1alpha1.AnnotationOverride]+marks[v1alpha1.AnnotationPaused]+marks[v1alpha1.AnnotationResumed] != ""
+	return shortKind(object) != "" && marks[v1alpha1.AnnotationOverride]+marks[v1alpha1.AnnotationPaused]+marks[v1alpha1.AnnotationResumed] != ""
 }
 
 // Observe records the orders on an object, each of them once.
@@ -73,10 +73,17 @@ func (o *Orders) Observe(now time.Time, object client.Object) {
 	}
 }
 
-// shortKinds has the kinds that take orders, with their names in a record.
-var shortKinds = map[string]string{
-	"Deployment": "deploy", "StatefulSet": "sts", "DaemonSet": "ds", "Job": "job", workload.RolloutKind: "rollout",
-	"Pod": "pod", "Node": "node", "PullBudget": "budget",
+// shortKind returns the name of an object's kind in a record, or "" if that kind takes no orders.
+func shortKind(object client.Object) string {
+	switch kind := workload.KindName(object); {
+	case kind == "Node":
+		return "node"
+	case kind == "PullBudget":
+		return "budget"
+	case workload.Is[workload.Workload](kind), kind == workload.RolloutKind, kind == workload.PodKind:
+		return workload.KindOf(kind).Short
+	}
+	return ""
 }
 
 // budgetsOf returns the PullBudgets that an order on this object affects: those for the images of its pods.
@@ -91,7 +98,7 @@ func (o *Orders) budgetsOf(object client.Object) []string {
 }
 
 func (o *Orders) record(now time.Time, object client.Object, order v1alpha1.Order, action, event string) {
-	record := v1alpha1.OverrideRecord{At: metav1.NewTime(order.At), By: order.By, Action: action, Object: shortKinds[workload.KindName(object)] + "/" + object.GetName(), Reason: order.Reason}
+	record := v1alpha1.OverrideRecord{At: metav1.NewTime(order.At), By: order.By, Action: action, Object: shortKind(object) + "/" + object.GetName(), Reason: order.Reason}
 	if object.GetNamespace() != "" {
 		record.Object += " -n " + object.GetNamespace()
 	}

@@ -93,7 +93,7 @@ func (w *Webhook) riskOf(ctx context.Context, rules *ruleset.Rules, ns *corev1.N
 	invalid := ruleset.InvalidImage(next.Spec) != ""
 	facts := pullfirst.Deletion{
 		Lacks:       invalid || len(lacking) > 0,
-		OthersLack:  len(lacking) == 0 && next.Owner.Kind != "DaemonSet" && w.fleet.SomeNodeLacks(next.Spec),
+		OthersLack:  len(lacking) == 0 && !workload.IsPerNode(next.Owner) && w.fleet.SomeNodeLacks(next.Spec),
 		Rejected:    known.Rejected,
 		NeverPulled: known.NeverPulled,
 		Asks:        known.Asks || slices.ContainsFunc(inspect.Pulls(next.Spec), func(p inspect.Pull) bool { return p.Always }),

@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"context"
 	"net/http"
-	"slices"
 	"strings"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
@@ -50,7 +50,7 @@ func (w *Webhook) deletion(ctx context.Context, req admission.Request) admission
 	dryRun := req.DryRun != nil && *req.DryRun
 	switch user := req.UserInfo.Username; {
 	case dryRun, !w.mayHoldDeletions():
-	case ruleset.ByOwnController(user, &pod):
+	case workload.ByOwnController(user, &pod):
 		return w.holdDeletion(ctx, user, &pod)
 	case w.rules.Load().NamesOperator(user):
 		return w.holdForOperator(ctx, req.UserInfo, &pod)
@@ -186,7 +186,7 @@ func (w *Webhook) mayHoldDeletions() bool {
 func (w *Webhook) deletionOf(ctx context.Context, rules *ruleset.Rules, user string, pod *corev1.Pod) ruleset.Deletion {
 	d := ruleset.Deletion{User: user, Pod: pod, Namespace: w.namespace(ctx, pod.Namespace), Node: w.fleet.NodeNamed(pod.Spec.NodeName)}
 	owner := workload.OwnerOf(pod)
-	if !slices.Contains([]string{"StatefulSet", "DaemonSet", "Deployment"}, owner.Kind) {
+	if !workload.Is[workload.Rolling](owner.Kind) {
 		return d
 	}
 	live, cancel := context.WithTimeout(ctx, workloadWithin)
@@ -202,8 +202,9 @@ func (w *Webhook) deletionOf(ctx context.Context, rules *ruleset.Rules, user str
 		}
 	}
 	// A DaemonSet asks again and again for its kept pods. If the cache is behind, the controller soon removes the mark and so wakes it.
-	if set, isDaemonSet := cached.(*appsv1.DaemonSet); isDaemonSet && gate.Kept(pod) {
-		if mark, _ := gate.DeletionOf(pod); mark.Revision == inspect.Digest(&set.Spec.Template) {
+	if workload.WakingOf(owner.Kind) == workload.ByRepeatedMarks && gate.Kept(pod) {
+		template, _ := workload.TemplateOf(cached)
+		if mark, _ := gate.DeletionOf(pod); mark.Revision == inspect.Digest(template) {
 			d.Workload = cached
 			return d
 		}
@@ -212,8 +213,8 @@ func (w *Webhook) deletionOf(ctx context.Context, rules *ruleset.Rules, user str
 	// must do: it knows every rollout that is already held.
 	reader := cmp.Or(w.Live, w.Client)
 	current := empty()
-	if !tryGet(live, reader, key, current) && !tryListOne(live, reader, key, current) {
-		current = cached
+	if !tryGet(live, reader, key, current) {
+		current = cmp.Or(tryListOne(live, reader, owner), cached)
 	}
 	d.Workload = current
 	if deployment, isDeployment := current.(*appsv1.Deployment); isDeployment && deployment.Spec.Selector != nil {
@@ -257,14 +258,15 @@ func (w *Webhook) pullsFirst(ctx context.Context, workload client.Object) bool {
 	return when != v1alpha1.PullFirstNever && mode == v1alpha1.Enforce
 }
 
-// tryListOne reads a StatefulSet with a list, because an installation without pre-pulls may watch StatefulSets but not get them. It
-// returns false for other kinds.
-func tryListOne(ctx context.Context, reader client.Reader, key client.ObjectKey, into client.Object) bool {
-	set, isSet := into.(*appsv1.StatefulSet)
-	var found appsv1.StatefulSetList
-	if !isSet || !tryList(ctx, reader, &found, client.InNamespace(key.Namespace), client.MatchingFields{"metadata.name": key.Name}) || len(found.Items) != 1 {
-		return false
+// tryListOne reads a workload with a list, because an installation without pre-pulls may watch StatefulSets but not get them. It
+// returns nil if that fails, and for the kinds that Pace may get.
+func tryListOne(ctx context.Context, reader client.Reader, owner workload.Owner) client.Object {
+	list := workload.ListFor(owner.Kind)
+	if list == nil || !tryList(ctx, reader, list, client.InNamespace(owner.Namespace), client.MatchingFields{"metadata.name": owner.Name}) {
+		return nil
 	}
-	*set = found.Items[0]
-	return true
+	if items, _ := meta.ExtractList(list); len(items) == 1 {
+		return items[0].(client.Object)
+	}
+	return nil
 }

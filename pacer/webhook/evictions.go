@@ -153,10 +153,10 @@ func (w *Webhook) nodeThatMayWait(ctx context.Context, pod *corev1.Pod) *corev1.
 	return node
 }
 
-// workloadOf returns the Deployment, StatefulSet or DaemonSet of a pod. It is empty if there is none.
+// workloadOf returns the [workload.Rolling] of a pod. It is empty if there is none.
 func (w *Webhook) workloadOf(ctx context.Context, pod *corev1.Pod) client.Object {
 	owner := workload.OwnerOf(pod)
-	if !slices.Contains([]string{"Deployment", "StatefulSet", "DaemonSet"}, owner.Kind) {
+	if !workload.Is[workload.Rolling](owner.Kind) {
 		return &metav1.PartialObjectMetadata{}
 	}
 	workload := workload.KindOf(owner.Kind).Object.DeepCopyObject().(client.Object)
@@ -191,7 +191,7 @@ func (w *Webhook) mayBeInterrupted(ctx context.Context, node *corev1.Node) bool 
 // riskOfEviction returns why the replacement of a pod needs a node that has its images, or nothing. warm says that one has them.
 func (w *Webhook) riskOfEviction(ctx context.Context, rules *ruleset.Rules, e evicted) (risk pullfirst.Risk, warm bool) {
 	spec := inspect.MovedSpec(e.pod)
-	if ruleset.ReturnsUpdated(e.workload, e.pod) {
+	if workload.ReturnsUpdated(e.workload, e.pod) {
 		spec = cmp.Or(w.admitted(ctx, e.workload, e.pod).spec, &ruleset.DryRunPod(e.workload, e.pod).Spec)
 	}
 	pulls := inspect.Pulls(spec)

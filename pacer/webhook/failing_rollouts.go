@@ -120,7 +120,7 @@ func (w *Webhook) wouldNotReturn(ctx context.Context, e evicted) bool {
 	if owner := metav1.GetControllerOf(e.pod); owner != nil && owner.Kind == "ReplicaSet" {
 		set = find[appsv1.ReplicaSet](ctx, w, client.ObjectKey{Namespace: e.pod.Namespace, Name: owner.Name}, owner.UID)
 	}
-	return ruleset.ReturnsFromNewestTemplate(e.workload, set, e.pod)
+	return workload.ReturnsFromNewestTemplate(e.workload, set, e.pod)
 }
 
 // noteDrain writes a drain into the mark of a failing pod. So the controller can warn of it, and other replicas have the same deadline.

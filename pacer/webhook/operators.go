@@ -17,13 +17,13 @@ import (
 // holdForOperator answers the deletion or eviction of a pod by an operator that some policy names. An operator may retry only after
 // minutes, so it is not denied if the hold ends in a moment, as it does when the node has the images.
 func (w *Webhook) holdForOperator(ctx context.Context, user authenticationv1.UserInfo, pod *corev1.Pod) admission.Response {
-	if workload.OwnerOf(pod).Kind != "StatefulSet" || ruleset.ByItself(user, pod) {
+	if !workload.Is[workload.Ordered](workload.OwnerOf(pod).Kind) || ruleset.ByItself(user, pod) {
 		return admission.Allowed("")
 	}
 	moment, cancel := context.WithTimeout(ctx, chosenWithin)
 	defer cancel()
 	response := w.holdDeletion(ctx, user.Username, pod)
-	// The cache may still have the release for an earlier template.
+	// If the pod was already marked as released, that was for an earlier template, and isReleasedSoon could still find that mark.
 	if before, _ := gate.DeletionOf(pod); !response.Allowed && before.State != v1alpha1.DeletionReleased && w.isReleasedSoon(moment, pod) {
 		return admission.Allowed("")
 	}

@@ -22,7 +22,7 @@ func (w *Webhook) judgeReplacement(ctx context.Context, rules *ruleset.Rules, c 
 		return ruleset.Verdict{}, false
 	}
 	owner := workload.OwnerOf(c.Pod)
-	rollsOut := owner.Kind == "StatefulSet" || c.Deployment != nil
+	rollsOut := workload.Is[workload.Set](owner.Kind) && !workload.IsPerNode(owner) || c.Deployment != nil
 	switch now := w.Clock.Now(); {
 	case rollsOut && (w.rollouts.heldLately(now, owner) || w.willHoldPredecessor(ctx, rules, c)):
 		return rules.JudgeReplacement(c)

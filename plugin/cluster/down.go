@@ -172,24 +172,17 @@ func (s DownSearch) getEach(ctx context.Context, keys map[workloadKey]bool, visi
 
 // missingPods returns how many pods a service lacks if it is down: all that it wants, or for a DaemonSet those of the nodes without
 // a ready pod. It returns 0 for a service that is up.
-func missingPods(workload client.Object) int {
-	var wanted, ready int32
-	switch w := workload.(type) {
-	case *appsv1.DaemonSet:
-		return int(max(w.Status.DesiredNumberScheduled-w.Status.NumberReady, 0))
-	case *appsv1.Deployment:
-		wanted, ready = Replicas(w), w.Status.ReadyReplicas
-	case *appsv1.StatefulSet:
-		wanted, ready = ptr.Deref(w.Spec.Replicas, 1), w.Status.ReadyReplicas
-	case *unstructured.Unstructured:
-		readyPods, _, _ := unstructured.NestedInt64(w.Object, "status", "readyReplicas")
-		pods, _, _ := unstructured.NestedInt64(w.Object, "status", "replicas")
-		wanted, ready = int32(pods), int32(readyPods)
+func missingPods(object client.Object) int {
+	pods := workload.CountsOf(object)
+	if rollout, isUntyped := object.(*unstructured.Unstructured); isUntyped {
+		ready, _, _ := unstructured.NestedInt64(rollout.Object, "status", "readyReplicas")
+		wanted, _, _ := unstructured.NestedInt64(rollout.Object, "status", "replicas")
+		pods = workload.Counts{Wanted: int32(wanted), Ready: int32(ready)}
 	}
-	if ready > 0 {
+	if _, isPerNode := workload.As[workload.PerNode](object); !isPerNode && pods.Ready > 0 {
 		return 0
 	}
-	return int(wanted)
+	return int(max(pods.Wanted-pods.Ready, 0))
 }
 
 // containerKey names a container of a pod.
@@ -275,10 +268,9 @@ func (s DownSearch) causeOf(pod *corev1.Pod, pulling map[containerKey]bool) view
 
 // replaceCommand returns the command that replaces a failing pod of a StatefulSet whose template has changed since, as after a
 // rollback. A StatefulSet does not replace a pod that never became ready.
-func replaceCommand(workload client.Object, pod *corev1.Pod) string {
-	set, isSet := workload.(*appsv1.StatefulSet)
-	revision := pod.Labels[appsv1.ControllerRevisionHashLabelKey]
-	if !isSet || !inspect.PullFails(pod) || set.Status.UpdateRevision == "" || revision == set.Status.UpdateRevision {
+func replaceCommand(object client.Object, pod *corev1.Pod) string {
+	set, isOrdered := workload.As[workload.Ordered](object)
+	if !isOrdered || !inspect.PullFails(pod) || set.NewestRevision() == "" || set.IsUpdated(pod) {
 		return ""
 	}
 	// The selector keeps a command that is pasted late from deleting the next pod of that name.

@@ -104,7 +104,7 @@ func (e *exam) pinWorkload(plan *pinPlan, owner workload.Owner, pods []*corev1.P
 func (e *exam) afterPin(owner workload.Owner) []string {
 	switch {
 	case !e.blockedByAlways.Has(owner):
-	case owner.Kind == "StatefulSet":
+	case workload.Is[workload.Ordered](owner.Kind):
 		return []string{comment("Then delete the failing pods of %s, because a StatefulSet does not update pods that are not Ready.", workloadName(owner))}
 	case owner.Kind == "CronJob":
 		return []string{comment("Only new Jobs of %s get this change. Delete the Jobs that are stuck.", workloadName(owner))}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/kube/ruleset"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/registries"
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/plugin/view"
@@ -176,7 +177,7 @@ func (e remedies) addToPods(f failure, name string, secret *newSecret, added map
 	// A patch of the template repeats the pod's secrets, because a pod that names any no longer inherits those of its ServiceAccount.
 	names := append(view.Each(f.secrets(), func(s Secret) string { return s.Name }), name)
 	patch := patchTemplate(f.owner, `"imagePullSecrets":[`+joinEach(`{"name":%q}`, names)+"]")
-	rollsOut := f.owner.Kind != "StatefulSet" // it waits for its failing pod
+	rollsOut := !workload.Is[workload.Ordered](f.owner.Kind) // it waits for its failing pod
 	switch {
 	case e.inheritsSecrets(f) && safe(account.name):
 		if len(e.secretsOfAccount(f.namespace, account.name)) > 0 {

@@ -10,12 +10,13 @@ import (
 
 // isSuperseded reports whether a failure is that of a pod which never ran, and whose revision its StatefulSet has left.
 func (e *exam) isSuperseded(f failure) bool {
-	if !f.ongoing || f.named == nil || f.owner.Kind != "StatefulSet" || f.ofSandbox() || f.named.Status.Phase == corev1.PodRunning {
+	if !f.ongoing || f.named == nil || !workload.Is[workload.Ordered](f.owner.Kind) || f.ofSandbox() || f.named.Status.Phase == corev1.PodRunning {
 		return false
 	}
 	for i := range e.StatefulSets {
 		if s := &e.StatefulSets[i]; s.Namespace == f.namespace && s.Name == f.owner.Name {
-			return workload.HasLeftRevision(s, f.named)
+			set, _ := workload.As[workload.Ordered](s)
+			return set.HasLeftRevision(f.named)
 		}
 	}
 	return false

@@ -100,9 +100,9 @@ func (e *exam) podInScope(p *corev1.Pod) bool {
 // immutable or in an unknown place.
 func patchTemplate(owner workload.Owner, fields string) string {
 	patch := `{"spec":{"template":{"spec":{` + fields + `}}}}`
-	switch owner.Kind {
-	case "Deployment", "StatefulSet", "DaemonSet":
-	case "CronJob":
+	switch {
+	case workload.Is[workload.Rolling](owner.Kind):
+	case owner.Kind == workload.CronJobKind:
 		patch = `{"spec":{"jobTemplate":` + patch + `}}`
 	default:
 		return ""

@@ -3,6 +3,7 @@ package inspect
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/go-logr/logr"
 	corev1 "k8s.io/api/core/v1"
@@ -159,4 +160,11 @@ func FitsNode(spec *corev1.PodSpec, node *corev1.Node) bool {
 func SelectsNode(spec *corev1.PodSpec, node *corev1.Node) bool {
 	matches, err := nodeaffinity.NewRequiredNodeAffinity(spec.NodeSelector, spec.Affinity).Match(node)
 	return err == nil && matches
+}
+
+// ConditionTolerations returns a pod's tolerations for conditions of nodes. A DaemonSet's controller adds several.
+func ConditionTolerations(pod *corev1.Pod) []corev1.Toleration {
+	return slices.DeleteFunc(slices.Clone(pod.Spec.Tolerations), func(t corev1.Toleration) bool {
+		return !strings.HasPrefix(t.Key, "node.kubernetes.io/")
+	})
 }

@@ -37,7 +37,7 @@ func (r *Rules) Coverage(object client.Object, namespace *corev1.Namespace) (pul
 	pod := &corev1.Pod{ObjectMeta: template.ObjectMeta, Spec: template.Spec}
 	pod.Namespace = namespace.Name
 	w := pullfirst.Workload{
-		DaemonSet:    workload.KindName(object) == workload.DaemonSetKind,
+		DaemonSet:    workload.Is[workload.PerNode](workload.KindName(object)),
 		OnDelete:     workload.UpdatesOnDelete(object),
 		System:       inspect.KeepsClusterAlive(pod),
 		InKubeSystem: namespace.Name == metav1.NamespaceSystem,
@@ -86,11 +86,11 @@ func HoldsDeletions(r *Rules, workload client.Object, namespace *corev1.Namespac
 
 // IsNetworkAgent reports whether a pod may provide the pod network of its node. Nothing tells a CNI plugin from other such agents.
 func IsNetworkAgent(p *corev1.Pod) bool {
-	return workload.OwnerOf(p).Kind == workload.DaemonSetKind && (p.Spec.HostNetwork || inspect.KeepsClusterAlive(p))
+	return workload.IsPerNode(workload.OwnerOf(p)) && (p.Spec.HostNetwork || inspect.KeepsClusterAlive(p))
 }
 
 // MayBeKept reports whether the deletion of a running pod may be held. Admission or an earlier template may have made it exempt.
 func MayBeKept(p *corev1.Pod, object client.Object) bool {
 	own, _ := v1alpha1.ParsePullFirst(object.GetAnnotations()[v1alpha1.AnnotationPullFirst])
-	return !inspect.IsNeverHeld(p) || inspect.KeepsClusterAlive(p) && workload.KindName(object) == workload.DaemonSetKind && own == v1alpha1.PullFirstAlways
+	return !inspect.IsNeverHeld(p) || inspect.KeepsClusterAlive(p) && workload.Is[workload.PerNode](workload.KindName(object)) && own == v1alpha1.PullFirstAlways
 }

@@ -4,10 +4,8 @@ import (
 	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/kube/workload"
@@ -39,24 +37,6 @@ func (r *Rules) RollsBack(d Deletion) bool {
 	if mark.Revision == inspect.Digest(template) {
 		return own.Wanted > 0 && own.Live <= own.Wanted
 	}
-	return MayWantBack(d.Workload, d.Pod, own)
-}
-
-// MayWantBack reports whether a workload may want a pod again that its controller is about to delete. own is the pod's ReplicaSet, if
-// it has one and that is known.
-func MayWantBack(object client.Object, pod *corev1.Pod, own workload.SetRevision) bool {
-	switch w := object.(type) {
-	case *appsv1.Deployment:
-		return own.Template != nil && workload.SameTemplate(w, own.Template) && wantsAll(w, own.Live)
-	case *appsv1.StatefulSet:
-		return w.Status.ObservedGeneration < w.Generation && workload.UpdatesOrdinal(w, pod)
-	case *appsv1.DaemonSet:
-		return w.Status.ObservedGeneration < w.Generation
-	}
-	return false
-}
-
-// wantsAll reports whether a Deployment will keep that many pods of its current template.
-func wantsAll(d *appsv1.Deployment, pods int) bool {
-	return !d.Spec.Paused && pods <= int(ptr.Deref(d.Spec.Replicas, 1))
+	w, _ := workload.As[workload.Rolling](d.Workload) // only for such a workload are deletions held
+	return w.MayWantBack(d.Pod, own)
 }

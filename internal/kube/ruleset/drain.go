@@ -4,10 +4,7 @@ import (
 	"slices"
 	"time"
 
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/utils/ptr"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/kube/workload"
@@ -73,24 +70,3 @@ func PolicyForEviction(r *Rules, pod *corev1.Pod, namespace *corev1.Namespace, a
 
 // IsReplacedElsewhere reports whether the owner of a pod answers its eviction with a like pod on another node.
 func IsReplacedElsewhere(p *corev1.Pod) bool { return workload.IsMadeAgain(p) && workload.Moves(p) }
-
-// ReturnsUpdated reports whether a workload replaces an evicted pod with one of a newer template. A StatefulSet does, even with
-// updateStrategy OnDelete.
-func ReturnsUpdated(object client.Object, p *corev1.Pod) bool {
-	s, isSet := object.(*appsv1.StatefulSet)
-	return isSet && workload.InUpdatedRange(s, p) && workload.RevisionOf(p) != s.Status.UpdateRevision
-}
-
-// ReturnsFromNewestTemplate reports whether a workload in a rollout answers the loss of a pod with one of its newest template. set is
-// the pod's ReplicaSet, if it has one. An old ReplicaSet replaces the pod itself, unless it has more than it wants.
-func ReturnsFromNewestTemplate(object client.Object, set *appsv1.ReplicaSet, p *corev1.Pod) bool {
-	switch w := object.(type) {
-	case *appsv1.StatefulSet:
-		return workload.InUpdatedRange(w, p)
-	case *appsv1.DaemonSet:
-		return true
-	case *appsv1.Deployment:
-		return set != nil && (workload.SameTemplate(w, &set.Spec.Template) || set.Status.Replicas > ptr.Deref(set.Spec.Replicas, 1))
-	}
-	return false
-}

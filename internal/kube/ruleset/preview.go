@@ -6,14 +6,12 @@ import (
 	"strings"
 	"time"
 
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/internal/kube/inspect"
-	"github.com/pullpace/pace/internal/kube/internal/rollouts"
 	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/pullpod"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
@@ -81,32 +79,16 @@ func guessSpec(template *corev1.PodSpec, sibling *corev1.Pod) *corev1.PodSpec {
 	if secrets := ServiceAccountSecrets(&spec, sibling); len(secrets) > 0 {
 		spec.ImagePullSecrets = secrets
 	}
-	spec.Tolerations = slices.Concat(spec.Tolerations, conditionTolerations(sibling))
+	spec.Tolerations = slices.Concat(spec.Tolerations, inspect.ConditionTolerations(sibling))
 	return &spec
-}
-
-// conditionTolerations returns a pod's tolerations for conditions of nodes. A DaemonSet's controller adds several.
-func conditionTolerations(pod *corev1.Pod) []corev1.Toleration {
-	return slices.DeleteFunc(slices.Clone(pod.Spec.Tolerations), func(t corev1.Toleration) bool {
-		return !strings.HasPrefix(t.Key, "node.kubernetes.io/")
-	})
 }
 
 // DryRunPod returns the pod that a workload's controller will create in place of a running one.
 func DryRunPod(object client.Object, running *corev1.Pod) *corev1.Pod {
 	template, _ := workload.TemplateOf(object)
 	pod := PodFromTemplate(template, running)
-	switch w := object.(type) {
-	case *appsv1.DaemonSet:
-		pod.Spec.Tolerations = append(pod.Spec.Tolerations, conditionTolerations(running)...)
-	case *appsv1.StatefulSet:
-		pod.Spec.Hostname = running.Name
-		pod.Spec.Subdomain = w.Spec.ServiceName
-		for _, claim := range w.Spec.VolumeClaimTemplates {
-			source := corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: claim.Name + "-" + running.Name}}
-			pod.Spec.Volumes = slices.DeleteFunc(pod.Spec.Volumes, func(v corev1.Volume) bool { return v.Name == claim.Name })
-			pod.Spec.Volumes = append(pod.Spec.Volumes, corev1.Volume{Name: claim.Name, VolumeSource: source})
-		}
+	if w, isRolling := workload.As[workload.Rolling](object); isRolling {
+		w.Complete(pod, running)
 	}
 	return pod
 }
@@ -140,19 +122,11 @@ func DryRunOfRunning(running, replacement *corev1.Pod) *corev1.Pod {
 	return pod
 }
 
-// ControllerLabels returns the keys of the labels that controllers add to those of a template.
-func ControllerLabels() []string {
-	return []string{
-		appsv1.DefaultDeploymentUniqueLabelKey, appsv1.ControllerRevisionHashLabelKey, rollouts.PodHashLabel,
-		appsv1.StatefulSetPodNameLabel, appsv1.PodIndexLabel, workload.TemplateGenerationLabel,
-	}
-}
-
 func PodFromTemplate(template *corev1.PodTemplateSpec, running *corev1.Pod) *corev1.Pod {
 	template = template.DeepCopy()
 	pod := &corev1.Pod{Spec: template.Spec}
 	pod.ObjectMeta = metav1.ObjectMeta{Namespace: running.Namespace, GenerateName: DryRunName, Labels: template.Labels, Annotations: template.Annotations}
-	for _, key := range ControllerLabels() {
+	for _, key := range workload.ControllerLabels() {
 		if value, has := running.Labels[key]; has {
 			metav1.SetMetaDataLabel(&pod.ObjectMeta, key, value)
 		}

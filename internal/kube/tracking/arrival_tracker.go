@@ -218,7 +218,7 @@ func (t *arrivalTracker) leaveBundle(id core.GroupID) {
 // noteDaemonPod notes that a DaemonSet pod runs on a new node, or does not any more. The images
 // that it started from need no pull there.
 func (t *arrivalTracker) noteDaemonPod(now time.Time, p *trackedPod, running bool) {
-	if p.owner().Kind != workload.DaemonSetKind || p.pullsFor != nil || p.object().Spec.NodeName == "" {
+	if !workload.IsPerNode(p.owner()) || p.pullsFor != nil || p.object().Spec.NodeName == "" {
 		return
 	}
 	n := t.nodes.byID[core.NodeID(p.object().Spec.NodeName)]

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/kube/workload"
@@ -31,12 +31,12 @@ const wakeEvery = 2 * time.Second
 
 // noteAwaited updates since when the new pods of a DaemonSet may be waiting for the kept ones.
 func (t *daemonTracker) noteAwaited(now time.Time, key heldKey) {
-	set, isDaemonSet := t.workloads.knownWorkload(key.Owner).object().(*appsv1.DaemonSet)
-	if !isDaemonSet {
+	set, isPerNode := workload.As[workload.PerNode](t.workloads.knownWorkload(key.Owner).object())
+	if !isPerNode {
 		return
 	}
 	marked := t.deletions.marked[key]
-	count := pullfirst.Daemons{Old: countFunc(marked, func(p *markedPod) bool { return !p.terminating }), Ready: int(set.Status.NumberReady)}
+	count := pullfirst.Daemons{Old: countFunc(marked, func(p *markedPod) bool { return !p.terminating }), Ready: int(set.Counts().Ready)}
 	if count.Old > 0 {
 		for id := range t.groups.runningPods(key.Owner) {
 			if marked[id] == nil {
@@ -53,14 +53,17 @@ func (t *daemonTracker) noteAwaited(now time.Time, key heldKey) {
 
 // advance follows the transition of the holds.
 func (t *daemonTracker) advance(now time.Time, key heldKey, out *Deletions) {
-	set, isDaemonSet := t.workloads.knownWorkload(key.Owner).object().(*appsv1.DaemonSet)
-	if !isDaemonSet {
+	object := t.workloads.knownWorkload(key.Owner).object()
+	set, isPerNode := workload.As[workload.PerNode](object)
+	if !isPerNode {
 		return
 	}
-	t.wake(now, key, set, out)
+	if workload.WakingOf(key.Kind) == workload.ByRepeatedMarks && set.MayDeleteAnother() { // otherwise its next Ready pod wakes it
+		t.wake(now, key, out)
+	}
 	for id, d := range inOrder(t.deletions.rollouts[key].deletions) {
 		if kept := t.pods.byID[id]; kept != nil && d.needsPolicy() {
-			t.markOutdated(now, set, kept.object(), out)
+			t.markOutdated(now, object, kept.object(), out)
 			return
 		}
 	}
@@ -68,8 +71,8 @@ func (t *daemonTracker) advance(now time.Time, key heldKey, out *Deletions) {
 
 // markOutdated marks all pods of the same revision as one whose replacement fails. The API server keeps only marked pods, and the
 // controller may pick any other while the webhook is down.
-func (t *daemonTracker) markOutdated(now time.Time, set *appsv1.DaemonSet, failing *corev1.Pod, out *Deletions) {
-	next, _ := t.policies.rules.NextPod(set, t.pods.namespace(set.Namespace).object, failing)
+func (t *daemonTracker) markOutdated(now time.Time, set client.Object, failing *corev1.Pod, out *Deletions) {
+	next, _ := t.policies.rules.NextPod(set, t.pods.namespace(set.GetNamespace()).object, failing)
 	mark := v1alpha1.DeletionMark{Revision: next.Revision, Since: now.UTC().Truncate(time.Second), State: v1alpha1.DeletionQueued, Risk: string(pullfirst.OthersHeld)}
 	for id, p := range inOrder(t.groups.runningPods(next.Owner)) {
 		if _, hasMark := t.deletions.keyOf[id]; hasMark {
@@ -82,11 +85,8 @@ func (t *daemonTracker) markOutdated(now time.Time, set *appsv1.DaemonSet, faili
 	}
 }
 
-// wake touches a released pod while the DaemonSet may delete another one.
-func (t *daemonTracker) wake(now time.Time, key heldKey, set *appsv1.DaemonSet, out *Deletions) {
-	if int(set.Status.NumberUnavailable) >= workload.DaemonsAtOnce(set) {
-		return // its next pod that becomes Ready wakes it
-	}
+// wake touches a released pod.
+func (t *daemonTracker) wake(now time.Time, key heldKey, out *Deletions) {
 	rollout := t.deletions.rollouts[key]
 	for _, id := range slices.Sorted(maps.Keys(rollout.deletions)) {
 		p := t.deletions.marked[key][id]

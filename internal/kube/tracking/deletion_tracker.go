@@ -3,8 +3,6 @@ package tracking
 import (
 	"time"
 
-	appsv1 "k8s.io/api/apps/v1"
-
 	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/internal/kube/workload"
@@ -142,7 +140,7 @@ func (t *deletionTracker) follow(now time.Time, key heldKey, id core.PodID, out 
 	rollout.overridden = rollout.overridden || ordersNow(w.override, d.hold.Terms.Since)
 	if d.isHeld() && d.hold.Facts.EndedAs == "" {
 		request := func() ruleset.PreviewRequest {
-			return ruleset.PreviewRequest{Kept: kept.object(), Written: ruleset.DryRunPod(w.rolledOut(), kept.object()), Selector: ruleset.SelectorOf(w.object())}
+			return ruleset.PreviewRequest{Kept: kept.object(), Written: ruleset.DryRunPod(w.rolledOut(), kept.object()), Selector: workload.SelectorOf(w.object())}
 		}
 		d.replacement = t.previews.replacementOf(now, ruleset.ReplacementKey{Owner: key.Owner, Revision: rollout.revision}, request, out)
 		t.holds.prepare(now, key, d, kept)
@@ -176,7 +174,8 @@ func (t *deletionTracker) awaitsRollback(now time.Time, w *trackedWorkload, roll
 		}
 		own = set.SetRevision
 	}
-	waits := ruleset.MayWantBack(w.object(), pod, own)
+	rolling, isRolling := workload.As[workload.Rolling](w.object())
+	waits := isRolling && rolling.MayWantBack(pod, own)
 	if waits {
 		out.RecheckAt = quota.Earlier(out.RecheckAt, until)
 	}
@@ -189,7 +188,7 @@ func (t *deletionTracker) stillApplies(now time.Time, w *trackedWorkload, rollou
 		return false
 	}
 	// A change of the mark wakes the pod's controller, so that must have seen the higher partition or the scale-down.
-	if s, isSet := w.set.(*appsv1.StatefulSet); isSet && s.Status.ObservedGeneration >= s.Generation && !ruleset.ReturnsUpdated(s, p.ref.Unpack()) {
+	if set, isOrdered := workload.As[workload.Ordered](w.set); isOrdered && set.Counts().Observed && !workload.ReturnsUpdated(w.set, p.ref.Unpack()) {
 		return false
 	}
 	if p.mark.State == v1alpha1.DeletionReleased && p.mark.Reason == string(pullfirst.ScaledDown) {
@@ -198,8 +197,9 @@ func (t *deletionTracker) stillApplies(now time.Time, w *trackedWorkload, rollou
 	if p.mark.State == v1alpha1.DeletionReleased {
 		return now.Sub(p.mark.WokenAt) < releasedFor
 	}
-	if set, isSet := w.set.(*appsv1.DaemonSet); isSet {
-		if node := t.nodes.byID[core.NodeID(p.ref.Unpack().Spec.NodeName)]; node != nil && !inspect.SelectsNode(&set.Spec.Template.Spec, node.object) {
+	if set, isPerNode := workload.As[workload.PerNode](w.set); isPerNode {
+		template, _ := set.Template()
+		if node := t.nodes.byID[core.NodeID(p.ref.Unpack().Spec.NodeName)]; node != nil && !inspect.SelectsNode(&template.Spec, node.object) {
 			return false // the pod is not replaced
 		}
 	}

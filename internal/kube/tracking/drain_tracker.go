@@ -6,8 +6,6 @@ import (
 	"slices"
 	"time"
 
-	appsv1 "k8s.io/api/apps/v1"
-
 	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/internal/kube/workload"
@@ -156,15 +154,15 @@ func (t *drainTracker) replacementOf(now time.Time, kept *trackedPod, out *Delet
 	pod := kept.object()
 	object := t.workloads.knownWorkload(kept.owner()).object()
 	key := ruleset.ReplacementKey{Owner: kept.owner(), Revision: v1alpha1.DrainRevision + "/" + workload.RevisionOf(pod)}
-	s, isSet := object.(*appsv1.StatefulSet)
-	usesSetTemplate := isSet && workload.InUpdatedRange(s, pod)
+	set, isOrdered := workload.As[workload.Ordered](object)
+	usesSetTemplate := isOrdered && set.ReturnsFromNewestTemplate(nil, pod)
 	if usesSetTemplate {
-		key.Revision += "/" + s.Status.UpdateRevision
+		key.Revision += "/" + set.NewestRevision()
 	}
 	return t.previews.replacementOf(now, key, func() ruleset.PreviewRequest {
-		request := ruleset.PreviewRequest{Kept: pod, SameTemplate: !ruleset.ReturnsUpdated(object, pod), Selector: ruleset.SelectorOf(object)}
+		request := ruleset.PreviewRequest{Kept: pod, SameTemplate: !workload.ReturnsUpdated(object, pod), Selector: workload.SelectorOf(object)}
 		if usesSetTemplate {
-			request.Written = ruleset.DryRunPod(s, pod)
+			request.Written = ruleset.DryRunPod(object, pod)
 		} else if set := t.workloads.sets[kept.set()]; set != nil && set.Template != nil {
 			request.Written = ruleset.PodFromTemplate(set.Template, pod)
 		}

@@ -5,7 +5,6 @@ import (
 	"maps"
 	"time"
 
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
@@ -137,7 +136,7 @@ func (t *groupTracker) groupOf(p *trackedPod, spec *corev1.PodSpec) (g, identity
 	g.Owner = engine.Owner{Replaces: workload.IsMadeAgain(p.object()), System: inspect.IsNeverHeld(p.object())}
 	identity = g
 	identity.Mode = "" // pods keep their group when a policy goes from Shadow to Enforce
-	g.Owner.Ordered = p.owner().Kind == workload.StatefulSetKind && p.pullsFor == nil
+	g.Owner.Ordered = workload.Is[workload.Ordered](p.owner().Kind) && p.pullsFor == nil
 	g.LaterImages = inspect.LaterImages(spec)
 	g.Login = inspect.LoginOf(p.object())
 	g.Images, identity.Images = t.accounts.imageUses(spec, ns.labels)
@@ -303,11 +302,11 @@ func (t *groupTracker) currentGroup(g *trackedGroup) engine.Group {
 	next.Owner.Settled = false
 	next.Owner.Superseded = false
 	next.Owner.NeverPack = w.neverPack || inspect.ForbidsPacking(g.anyPod().object().Annotations)
-	if set, isDaemonSet := w.object().(*appsv1.DaemonSet); isDaemonSet && next.PullsFirst {
-		next.AtOnce = workload.DaemonsAtOnce(set)
+	if set, isPerNode := workload.As[workload.PerNode](w.set); isPerNode && next.PullsFirst {
+		next.AtOnce = set.AtOnce()
 	}
-	if set, isStatefulSet := w.object().(*appsv1.StatefulSet); isStatefulSet && !next.PullsFirst {
-		next.Owner.Superseded = workload.HasLeftRevision(set, g.anyPod().object()) && ruleset.HoldsDeletions(t.policies.rules, set, t.pods.namespace(set.Namespace).object)
+	if set, isOrdered := workload.As[workload.Ordered](w.set); isOrdered && !next.PullsFirst {
+		next.Owner.Superseded = set.HasLeftRevision(g.anyPod().object()) && ruleset.HoldsDeletions(t.policies.rules, w.set, t.pods.namespace(w.set.GetNamespace()).object)
 	}
 	if r := t.workloads.sets[g.set]; r != nil {
 		next.Owner.Settled = w.IsSteady(r.Wanted, min(r.availablePods, r.Live)) // the status may still count an evicted pod

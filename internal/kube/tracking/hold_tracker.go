@@ -127,7 +127,7 @@ func (t *holdTracker) noteRelease(now time.Time, rollout *heldRollout, d *heldDe
 	if !d.hold.Reserves() {
 		t.prePulls.drop(d)
 	}
-	if pod := kept.object(); d.hold.PreparedNode() && d.target.node != "" && !d.target.onlyProves && kept.owner().Kind != workload.DaemonSetKind {
+	if pod := kept.object(); d.hold.PreparedNode() && d.target.node != "" && !d.target.onlyProves && !workload.IsPerNode(kept.owner()) {
 		prepared := &preparedNode{node: d.target.node, predecessor: kept.id, name: pod.Name, revision: workload.RevisionOf(pod), requests: d.target.requests}
 		rollout.prepared = append(rollout.prepared, prepared)
 	}

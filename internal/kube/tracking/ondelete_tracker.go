@@ -3,8 +3,8 @@ package tracking
 import (
 	"time"
 
-	appsv1 "k8s.io/api/apps/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/internal/kube/workload"
@@ -26,21 +26,23 @@ type onDeleteTracker struct {
 
 // onDeleteSet is such a StatefulSet while it has outdated pods.
 type onDeleteSet struct {
-	object *appsv1.StatefulSet
+	object  client.Object
+	ordered workload.Ordered
 	// marked has the pods that have had a mark for the revision. If nobody deletes them, they do not pull again every hour.
 	marked map[core.PodID]bool
 }
 
-// see takes in a StatefulSet, which is nil if it is gone.
-func (t *onDeleteTracker) see(owner workload.Owner, s *appsv1.StatefulSet) {
+// see takes in a set, which is nil if it is gone.
+func (t *onDeleteTracker) see(owner workload.Owner, object client.Object) {
 	known := t.sets[owner]
-	switch {
-	case s == nil || !workload.UpdatesOnDelete(s) || s.DeletionTimestamp != nil || s.Status.UpdatedReplicas >= s.Status.Replicas:
+	switch set, isOrdered := workload.As[workload.Ordered](object); {
+	case !isOrdered || set.Order() != workload.OnDelete || object.GetDeletionTimestamp() != nil || !set.HasOutdatedPods():
 		delete(t.sets, owner)
-	case known == nil || known.object.Status.UpdateRevision != s.Status.UpdateRevision:
-		t.sets[owner] = &onDeleteSet{object: s, marked: map[core.PodID]bool{}}
+	case known == nil || known.ordered.NewestRevision() != set.NewestRevision():
+		t.sets[owner] = &onDeleteSet{object: object, ordered: set, marked: map[core.PodID]bool{}}
 	default:
-		known.object = s
+		known.object = object
+		known.ordered = set
 	}
 }
 
@@ -52,7 +54,7 @@ func (t *onDeleteTracker) advance(now time.Time, out *Deletions) {
 		switch when, mode := t.policies.rules.PullFirst(set.object, namespace); {
 		case mode != v1alpha1.Enforce, when == v1alpha1.PullFirstNever:
 			clear(set.marked)
-		case set.object.Status.ObservedGeneration < set.object.Generation: // the status does not tell yet which pods are outdated
+		case !set.ordered.Counts().Observed: // the status does not tell yet which pods are outdated
 		case when == v1alpha1.PullFirstAlways:
 			t.markOutdated(now, owner, pullfirst.Always, out)
 		case len(t.deletions.marked[heldKey{Owner: owner}]) > 0:
@@ -69,7 +71,7 @@ func (t *onDeleteTracker) markOutdated(now time.Time, owner workload.Owner, risk
 			continue
 		}
 		pod := p.object()
-		if !metav1.IsControlledBy(pod, set.object) || !workload.UpdatesOrdinal(set.object, pod) || !ruleset.MayBeKept(pod, set.object) {
+		if !metav1.IsControlledBy(pod, set.object) || !set.ordered.WillUpdate(pod) || !ruleset.MayBeKept(pod, set.object) {
 			continue
 		}
 		next, _ := t.policies.rules.NextPod(set.object, t.pods.namespace(owner.Namespace).object, pod)

@@ -35,7 +35,7 @@ const movedWithin = time.Minute
 // advance implements [Tracker.Deletions].
 func (t *replacementTracker) advance(now time.Time, out *Deletions) {
 	for key, rollout := range t.deletions.rollouts {
-		replacedAtOnce := key.drain && key.Kind != workload.StatefulSetKind
+		replacedAtOnce := key.drain && !workload.Is[workload.Ordered](key.Kind)
 		for _, n := range rollout.prepared {
 			if p := t.deletions.marked[key][n.predecessor]; p == nil || p.finished || p.terminating && replacedAtOnce {
 				n.freeSince = cmp.Or(n.freeSince, now)
@@ -188,7 +188,7 @@ func (t *replacementTracker) takeNode(key heldKey, p *trackedPod) bool {
 		return false
 	}
 	i := slices.IndexFunc(rollout.prepared, func(n *preparedNode) bool {
-		if key.Kind == workload.StatefulSetKind {
+		if workload.Is[workload.Ordered](key.Kind) {
 			return !n.freeSince.IsZero() && n.name == p.object().Name
 		}
 		return !n.freeSince.IsZero() && (!key.drain || n.revision == workload.RevisionOf(p.object()))

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"time"
 
-	appsv1 "k8s.io/api/apps/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -96,17 +95,6 @@ func (t *siblingTracker) hasReleasedPod(owner workload.Owner) bool {
 
 // isAvailable also counts the pods, because the status of a workload may still include one that is gone.
 func (t *siblingTracker) isAvailable(owner workload.Owner) bool {
-	object := t.workloads.knownWorkload(owner).object()
-	_, wanted := workload.TemplateOf(object)
-	var available int32
-	switch w := object.(type) {
-	case *appsv1.Deployment:
-		available = w.Status.AvailableReplicas
-	case *appsv1.StatefulSet:
-		available = w.Status.AvailableReplicas
-	case *appsv1.DaemonSet:
-		available = w.Status.NumberAvailable
-		wanted = int(w.Status.DesiredNumberScheduled)
-	}
-	return int(available) >= wanted && len(t.groups.runningPods(owner)) >= wanted
+	pods := workload.CountsOf(t.workloads.knownWorkload(owner).object())
+	return pods.Available >= pods.Wanted && len(t.groups.runningPods(owner)) >= int(pods.Wanted)
 }

@@ -26,7 +26,7 @@ type targetTracker struct {
 // targetFor returns the node for the replacement of a pod. That is the one which its hold has, for as long as it has room.
 func (t *targetTracker) targetFor(kept *trackedPod, d *heldDeletion) target {
 	own := kept.announced.Node
-	if kept.owner().Kind == workload.DaemonSetKind || t.nodes.byID[own] == nil {
+	if workload.IsPerNode(kept.owner()) || t.nodes.byID[own] == nil {
 		return target{node: own}
 	}
 	m := t.moveOf(kept, d)
@@ -53,7 +53,7 @@ func (t *targetTracker) moveOf(kept *trackedPod, d *heldDeletion) move {
 
 // alternativeFor returns another node for a hold whose node fails to pull, if [pullfirst.Search] wants one now.
 func (t *targetTracker) alternativeFor(now time.Time, kept *trackedPod, d *heldDeletion) (next target, found bool) {
-	if kept.owner().Kind == workload.DaemonSetKind || t.nodes.byID[kept.announced.Node] == nil || d.target.onlyProves {
+	if workload.IsPerNode(kept.owner()) || t.nodes.byID[kept.announced.Node] == nil || d.target.onlyProves {
 		return next, false
 	}
 	node := d.search.Next(now, d.hold, d.target.node, func(except []core.NodeID, onlyWarm bool) (core.NodeID, bool) {
@@ -154,7 +154,7 @@ func (t *targetTracker) promises(p *trackedPod) (promised map[core.NodeID]engine
 	promised = map[core.NodeID]engine.Spare{}
 	planned = map[core.PodID]core.NodeID{}
 	for key, rollout := range t.deletions.rollouts {
-		if key.Kind == workload.DaemonSetKind {
+		if workload.IsPerNode(key.Owner) {
 			continue
 		}
 		add := func(predecessor core.PodID, node core.NodeID, requests engine.Spare) {

@@ -3,11 +3,9 @@ package tracking
 import (
 	"time"
 
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/pullpace/pace/internal/kube/ruleset"
-	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
@@ -58,21 +56,3 @@ func (t *Tracker) QueuePullAgain(standIn core.PodID) []engine.Event {
 
 // NeedsProof reports whether the deletion of a stand-in must not pass on its quota alone, because its rollout's images are in doubt.
 func (t *Tracker) NeedsProof(standIn core.PodID) bool { return t.prePulls.needsProof(standIn) }
-
-// StatefulSet takes in a StatefulSet.
-func (t *Tracker) StatefulSet(s *appsv1.StatefulSet) []engine.Event {
-	owner := workload.Owner{Kind: workload.StatefulSetKind, Namespace: s.Namespace, Name: s.Name}
-	t.workloads.keepWorkload(owner).observeSet(s)
-	t.onDelete.see(owner, s)
-	t.groupTracker.takeOrders(owner, s)
-	return t.events.take()
-}
-
-// StatefulSetGone takes in the end of a StatefulSet.
-func (t *Tracker) StatefulSetGone(namespace, name string) []engine.Event {
-	owner := workload.Owner{Kind: workload.StatefulSetKind, Namespace: namespace, Name: name}
-	delete(t.workloads.byOwner, owner)
-	t.onDelete.see(owner, nil)
-	t.groupTracker.updateGroups(owner)
-	return t.events.take()
-}

@@ -45,10 +45,7 @@ func (t *Tracker) NodeGone(name string) []engine.Event {
 // DaemonSet takes in a DaemonSet.
 func (t *Tracker) DaemonSet(now time.Time, d *appsv1.DaemonSet) []engine.Event {
 	t.nodeTracker.updateDaemonSet(now, d)
-	owner := workload.Owner{Kind: workload.DaemonSetKind, Namespace: d.Namespace, Name: d.Name}
-	t.workloads.keepWorkload(owner).observeSet(d)
-	t.groupTracker.takeOrders(owner, d)
-	return t.events.take()
+	return ObserveSet(t, d)
 }
 
 // DaemonSetGone takes in the end of a DaemonSet.

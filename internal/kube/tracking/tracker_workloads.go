@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/internal/kube/internal/rollouts"
 	"github.com/pullpace/pace/internal/kube/ruleset"
@@ -170,5 +171,22 @@ func (t *Tracker) StepGoes(now time.Time, s rollouts.Step, mark v1alpha1.Release
 // and is counted as its pods come.
 func (t *Tracker) EndStep(now time.Time, s rollouts.Step) []engine.Event {
 	t.stepTracker.endStep(now, s)
+	return t.events.take()
+}
+
+// ObserveSet takes in a [workload.Set]. For one whose pods run on new nodes, see [Tracker.DaemonSet].
+func ObserveSet(t *Tracker, set client.Object) []engine.Event {
+	owner := workload.Owner{Kind: workload.KindName(set), Namespace: set.GetNamespace(), Name: set.GetName()}
+	t.workloads.keepWorkload(owner).observeSet(set)
+	t.onDelete.see(owner, set)
+	t.groupTracker.takeOrders(owner, set)
+	return t.events.take()
+}
+
+// ForgetSet takes in the end of a [workload.Set].
+func ForgetSet(t *Tracker, owner workload.Owner) []engine.Event {
+	delete(t.workloads.byOwner, owner)
+	t.onDelete.see(owner, nil)
+	t.groupTracker.updateGroups(owner)
 	return t.events.take()
 }

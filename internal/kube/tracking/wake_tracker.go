@@ -58,7 +58,7 @@ func (t *wakeTracker) advance(now time.Time, out *Deletions) {
 
 func (t *wakeTracker) noteFreed(now time.Time) {
 	for key := range t.deletions.marked {
-		if key.Kind == workload.DeploymentKind && !key.drain {
+		if workload.WakingOf(key.Kind) == workload.ByMarkAndReplicaSet && !key.drain {
 			keep(t.byOwner, key.Owner, wakeSchedule{})
 		}
 	}

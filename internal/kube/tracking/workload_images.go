@@ -27,7 +27,7 @@ func workloadImagesOf(kept *trackedPod, nodes *nodeState, groups *groupState) wo
 			images.running.Note(p.announced.Node, use.Image, true, true)
 		}
 	}
-	if kept.owner().Kind == workload.DaemonSetKind { // its thousands of siblings are on other nodes
+	if workload.IsPerNode(kept.owner()) { // its thousands of siblings are on other nodes
 		add(kept)
 		return images
 	}

@@ -43,7 +43,7 @@ type trackedWorkload struct {
 	intake.Workload[*corev1.PodTemplateSpec]
 	deployment    *appsv1.Deployment // nil: it is none, or was not seen yet
 	job           *batchv1.Job       // nil: it is none, or was not seen yet
-	set           client.Object      // its StatefulSet or DaemonSet. nil: it is neither, or was not seen yet
+	set           client.Object      // nil: it is no [workload.Set], or was not seen yet
 	deadlineFixed bool               // the API server does not let us lengthen the deadline of the Job
 	paused        bool
 	neverPack     bool
@@ -54,13 +54,13 @@ type trackedWorkload struct {
 	// digest identifies the pod template of digested, which is the object as it was when that was last needed.
 	digest   string
 	digested client.Object
-	// templates are those of its StatefulSet or DaemonSet.
+	// templates are those of set.
 	templates templateHistory
 	// mayAwait says that some of its gated pods have waited for their predecessors.
 	mayAwait bool
 }
 
-// object returns the StatefulSet, DaemonSet or Deployment, or nil.
+// object returns the Deployment or the set, or nil.
 func (w *trackedWorkload) object() client.Object {
 	if w.deployment != nil {
 		return w.deployment
@@ -68,7 +68,7 @@ func (w *trackedWorkload) object() client.Object {
 	return w.set
 }
 
-// observeSet takes in its StatefulSet or DaemonSet.
+// observeSet takes in a [workload.Set].
 func (w *trackedWorkload) observeSet(set client.Object) {
 	if w.set == nil || w.set.GetGeneration() != set.GetGeneration() {
 		template, _ := workload.TemplateOf(set)
@@ -151,8 +151,8 @@ func (w *trackedWorkload) newest() *workload.SetRevision {
 // nextRevision returns the revision label of the workload's next pods, or a value that no pod has if that is not known yet.
 func (w *trackedWorkload) nextRevision() string {
 	var revision string
-	if set, isStatefulSet := w.set.(*appsv1.StatefulSet); isStatefulSet && set.Status.ObservedGeneration >= set.Generation {
-		revision = set.Status.UpdateRevision
+	if set, isOrdered := workload.As[workload.Ordered](w.set); isOrdered && set.Counts().Observed {
+		revision = set.NewestRevision()
 	}
 	for _, r := range w.Revisions {
 		if w.deployment != nil && r.Template != nil && workload.SameTemplate(w.deployment, r.Template) {
@@ -236,7 +236,6 @@ func (w *trackedWorkload) rollsBack() bool {
 		})
 	}
 	// Even a new leader sees the rollback of a rollout that was not complete.
-	s, isSet := w.set.(*appsv1.StatefulSet)
-	undoesRollout := isSet && s.Status.ObservedGeneration >= s.Generation && s.Status.UpdateRevision != "" && s.Status.UpdateRevision == s.Status.CurrentRevision
-	return undoesRollout || w.templates.wentBack
+	set, isOrdered := workload.As[workload.Ordered](w.set)
+	return isOrdered && set.UndoesRollout() || w.templates.wentBack
 }

@@ -8,6 +8,14 @@ import (
 	"github.com/pullpace/pace/internal/kube/internal/rollouts"
 )
 
+// A Rollout waits at its analysis steps, and its pods never do.
+func rolloutAdapter() adapter {
+	return adapter{kind: Kind{
+		Name: rollouts.Kind, Short: "rollout", Group: "argoproj.io", Object: rollouts.New(rollouts.Kind),
+		HashLabel: rollouts.PodHashLabel, Hold: Led, Eventful: true, Serves: true,
+	}}
+}
+
 // These are an Argo Rollout, a step of it, the AnalysisRun of a step, a way around our gate, and what notices that.
 type (
 	Rollout  = rollouts.Rollout

@@ -3,11 +3,7 @@ package workload
 import (
 	"reflect"
 
-	appsv1 "k8s.io/api/apps/v1"
-	batchv1 "k8s.io/api/batch/v1"
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
@@ -67,20 +63,4 @@ func KindName(object client.Object) string {
 		return untyped.GetKind()
 	}
 	return reflect.TypeOf(object).Elem().Name() // a packed.Pod is a Pod too
-}
-
-// TemplateOf returns the pod template of a workload and how many pods it wants: 1 if each node
-// gets one. nil: the object describes no pods.
-func TemplateOf(object client.Object) (*corev1.PodTemplateSpec, int) {
-	switch w := object.(type) {
-	case *appsv1.Deployment:
-		return &w.Spec.Template, int(ptr.Deref(w.Spec.Replicas, 1))
-	case *appsv1.StatefulSet:
-		return &w.Spec.Template, int(ptr.Deref(w.Spec.Replicas, 1))
-	case *appsv1.DaemonSet:
-		return &w.Spec.Template, 1
-	case *batchv1.Job:
-		return &w.Spec.Template, int(ptr.Deref(w.Spec.Parallelism, 1))
-	}
-	return nil, 0
 }

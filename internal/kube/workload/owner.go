@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
-	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -16,36 +15,6 @@ import (
 	"github.com/pullpace/pace/internal/kube/internal/rollouts"
 )
 
-var kinds = [...]Kind{
-	{Name: DaemonSetKind, Short: "ds", Group: "apps", Object: &appsv1.DaemonSet{}, Watched: true, EachNode: true, Replaces: true},
-	{Name: DeploymentKind, Short: "deploy", Group: "apps", Object: &appsv1.Deployment{}, Watched: true,
-		HashLabel: appsv1.DefaultDeploymentUniqueLabelKey, Hold: HeldSingly, Eventful: true, Serves: true},
-	{Name: ReplicaSetKind, Short: "rs", Group: "apps", Object: &appsv1.ReplicaSet{}, Watched: true, Replaces: true},
-	{Name: JobKind, Short: "job", Group: "batch", Object: &batchv1.Job{}, Watched: true, Hold: HeldSingly, Eventful: true},
-	{Name: CronJobKind, Short: "cronjob", Also: "cj", Group: "batch"},
-	{Name: StatefulSetKind, Short: "sts", Group: "apps", Object: &appsv1.StatefulSet{}, Watched: true, Hold: Led, Serves: true, Replaces: true},
-	// OpenShift's DeploymentConfigs run their pods by these, and give a release up after a deadline: so no pod waits.
-	{Name: "ReplicationController", Short: "rc", Hold: Led, Serves: true, Replaces: true},
-	// A Rollout waits at its analysis steps, and its pods never do.
-	{Name: rollouts.Kind, Short: "rollout", Group: "argoproj.io", Object: rollouts.New(rollouts.Kind), HashLabel: rollouts.PodHashLabel, Hold: Led, Eventful: true, Serves: true},
-	// A pod without an owner is its own workload. CI runners make such pods.
-	{Name: PodKind, Short: "pod", Also: "po", Object: &corev1.Pod{}, Hold: HeldSingly},
-}
-
-// Kinds returns the table of workload kinds. The controller takes in changes of watched kinds in
-// this order. A new kind begins with a line here.
-func Kinds() []Kind { return slices.Clone(kinds[:]) }
-
-// KindOf returns the kind with that name. Of a kind that is not in the table only the name is known.
-func KindOf(name string) Kind {
-	for i := range kinds {
-		if kinds[i].Name == name {
-			return kinds[i]
-		}
-	}
-	return Kind{Name: name}
-}
-
 // Owner is a workload, as people know it.
 type Owner struct {
 	Kind, Namespace, Name string
@@ -53,6 +22,9 @@ type Owner struct {
 
 // String returns "Kind/namespace/name".
 func (o Owner) String() string { return o.Kind + "/" + o.Namespace + "/" + o.Name }
+
+// IsPerNode reports whether an owner runs one pod on each node.
+func IsPerNode(o Owner) bool { return KindOf(o.Kind).EachNode }
 
 // ParseOwner reads what String prints.
 func ParseOwner(s string) (Owner, bool) {
@@ -82,10 +54,11 @@ func OwnerOf(p *corev1.Pod) Owner {
 	if ref.Kind != ReplicaSetKind {
 		return o
 	}
-	for i := range kinds {
-		hash := p.Labels[kinds[i].HashLabel]
+	for i := range adapters {
+		kind := &adapters[i].kind
+		hash := p.Labels[kind.HashLabel]
 		if name, ok := strings.CutSuffix(ref.Name, "-"+hash); ok && hash != "" && name != "" {
-			return Owner{Kind: kinds[i].Name, Namespace: p.Namespace, Name: name}
+			return Owner{Kind: kind.Name, Namespace: p.Namespace, Name: name}
 		}
 	}
 	return o
@@ -141,7 +114,7 @@ func IsMadeAgain(p *corev1.Pod) bool {
 func Moves(p *corev1.Pod) bool {
 	_, static := p.Annotations[corev1.MirrorPodAnnotationKey]
 	owner := metav1.GetControllerOf(p)
-	eachNode := owner != nil && owner.Kind == DaemonSetKind
+	eachNode := owner != nil && KindOf(owner.Kind).EachNode
 	return !static && !eachNode && !inspect.OnlyPulls(p) && !inspect.Finished(p)
 }
 
@@ -157,4 +130,12 @@ func IsOfCI(owner *metav1.OwnerReference) bool {
 		"actions.summerwind.dev/Runner",      // of the same before runner scale sets
 		"tekton.dev/TaskRun", "argoproj.io/Workflow",
 	}, group+"/"+owner.Kind)
+}
+
+// ControllerLabels returns the keys of the labels that controllers add to those of a template.
+func ControllerLabels() []string {
+	return []string{
+		appsv1.DefaultDeploymentUniqueLabelKey, appsv1.ControllerRevisionHashLabelKey, rollouts.PodHashLabel,
+		appsv1.StatefulSetPodNameLabel, appsv1.PodIndexLabel, templateGenerationLabel,
+	}
 }

@@ -1,45 +1,138 @@
 package workload
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/utils/ptr"
+
+	"github.com/pullpace/pace/internal/kube/inspect"
 )
 
-// IndexIn returns the ordinal of a pod, counted from the first of its StatefulSet. It returns false if that wants no such pod.
-func IndexIn(s *appsv1.StatefulSet, pod *corev1.Pod) (index int, isWanted bool) {
-	ordinal, err := strconv.Atoi(strings.TrimPrefix(pod.Name, s.Name+"-"))
-	index = ordinal - int(ptr.Deref(s.Spec.Ordinals, appsv1.StatefulSetOrdinals{}).Start)
-	return index, err == nil && index >= 0 && index < int(ptr.Deref(s.Spec.Replicas, 1))
+func statefulSetAdapter() adapter {
+	return adapter{
+		kind:    Kind{Name: StatefulSetKind, Short: "sts", Group: "apps", Object: &appsv1.StatefulSet{}, Watched: true, Hold: Led, Serves: true, Replaces: true},
+		adapt:   adapting(func(s *appsv1.StatefulSet) Workload { return statefulSet{s} }),
+		deleter: "statefulset-controller", apiVersion: "apps/v1", list: &appsv1.StatefulSetList{},
+	}
 }
 
-// InUpdatedRange reports whether a StatefulSet would create a pod from its newest template. Below the partition, it does not.
-func InUpdatedRange(s *appsv1.StatefulSet, pod *corev1.Pod) bool {
-	index, isWanted := IndexIn(s, pod)
-	rolling := ptr.Deref(s.Spec.UpdateStrategy.RollingUpdate, appsv1.RollingUpdateStatefulSetStrategy{})
-	return isWanted && index >= int(ptr.Deref(rolling.Partition, 0))
+type statefulSet struct{ object *appsv1.StatefulSet }
+
+var _ Ordered = statefulSet{}
+
+func (s statefulSet) Template() (*corev1.PodTemplateSpec, int) {
+	return &s.object.Spec.Template, s.replicas()
+}
+func (s statefulSet) Selector() *metav1.LabelSelector { return s.object.Spec.Selector }
+func (s statefulSet) NewestRevision() string          { return s.object.Status.UpdateRevision }
+func (s statefulSet) HasOutdatedPods() bool {
+	return s.object.Status.UpdatedReplicas < s.object.Status.Replicas
 }
 
-// UpdatesOrdinal reports whether a StatefulSet replaces a pod that it deletes. It deletes a Ready pod either for that, or because the
-// ordinal is no longer wanted. The revisions in its status do not tell, since it writes them after the deletion.
-func UpdatesOrdinal(s *appsv1.StatefulSet, pod *corev1.Pod) bool {
-	_, isWanted := IndexIn(s, pod)
-	isCurrent := s.Status.ObservedGeneration >= s.Generation && pod.Labels[appsv1.StatefulSetRevisionLabel] == s.Status.UpdateRevision
-	return isWanted && !isCurrent
+func (s statefulSet) replicas() int { return int(ptr.Deref(s.object.Spec.Replicas, 1)) }
+func (s statefulSet) isObserved() bool {
+	return s.object.Status.ObservedGeneration >= s.object.Generation
+}
+func (s statefulSet) firstOrdinal() int {
+	return int(ptr.Deref(s.object.Spec.Ordinals, appsv1.StatefulSetOrdinals{}).Start)
 }
 
-// HasLeftRevision reports whether a rolling StatefulSet would create no pod of this one's revision any more. Below a partition, it
-// still uses the revision from before the rollout.
-func HasLeftRevision(s *appsv1.StatefulSet, pod *corev1.Pod) bool {
-	revision := pod.Labels[appsv1.StatefulSetRevisionLabel]
-	if UpdatesOnDelete(s) || s.Status.ObservedGeneration < s.Generation || s.Status.UpdateRevision == "" || revision == "" {
+func (s statefulSet) rollingUpdate() appsv1.RollingUpdateStatefulSetStrategy {
+	return ptr.Deref(s.object.Spec.UpdateStrategy.RollingUpdate, appsv1.RollingUpdateStatefulSetStrategy{})
+}
+
+func (s statefulSet) partition() int32 { return ptr.Deref(s.rollingUpdate().Partition, 0) }
+
+func (s statefulSet) Order() Order {
+	if s.object.Spec.UpdateStrategy.Type == appsv1.OnDeleteStatefulSetStrategyType {
+		return OnDelete
+	}
+	return DeletesBefore
+}
+
+func (s statefulSet) Counts() Counts {
+	status := &s.object.Status
+	c := Counts{Wanted: int32(s.replicas()), Ready: status.ReadyReplicas, Available: status.AvailableReplicas, Updated: status.UpdatedReplicas, Observed: s.isObserved()}
+	if s.object.Spec.UpdateStrategy.RollingUpdate != nil { // partition 2 of 5: the rollout is done when 3 are updated
+		c.Updated = min(c.Wanted, c.Updated+s.partition())
+	}
+	return c
+}
+
+// indexOf returns the ordinal of a pod, counted from the first. It returns false if the StatefulSet wants no such pod.
+func (s statefulSet) indexOf(pod *corev1.Pod) (index int, isWanted bool) {
+	ordinal, err := strconv.Atoi(strings.TrimPrefix(pod.Name, s.object.Name+"-"))
+	index = ordinal - s.firstOrdinal()
+	return index, err == nil && index >= 0 && index < s.replicas()
+}
+
+func (s statefulSet) IsUpdated(pod *corev1.Pod) bool {
+	return pod.Labels[appsv1.StatefulSetRevisionLabel] == s.NewestRevision()
+}
+
+// WillUpdate tells a rollout from a scale-down, which are the two reasons to delete a Ready pod. The revisions in the status do not
+// tell, since the controller writes them after the deletion.
+func (s statefulSet) WillUpdate(pod *corev1.Pod) bool {
+	_, isWanted := s.indexOf(pod)
+	return isWanted && !(s.isObserved() && s.IsUpdated(pod))
+}
+
+func (s statefulSet) Replaces(old Deleted) (together int, replaces bool) {
+	return 1, metav1.IsControlledBy(old.Pod, s.object) && s.WillUpdate(old.Pod)
+}
+
+// IsPremature is true while a StatefulSet that replaces one pod at a time is still busy with the pod above this one.
+func (s statefulSet) IsPremature(old Deleted, readPod func(name string) (*corev1.Pod, error)) bool {
+	oneAtATime := ptr.Deref(s.rollingUpdate().MaxUnavailable, intstr.FromInt32(1)) == intstr.FromInt32(1)
+	index, _ := s.indexOf(old.Pod)
+	if s.Order() == OnDelete || !oneAtATime || !s.isObserved() || index+1 >= s.replicas() {
 		return false
 	}
-	// So it does for the lower ordinals if the strategy has no rollingUpdate (newVersionedStatefulSetPod of Kubernetes).
-	rolling := s.Spec.UpdateStrategy.RollingUpdate
-	usesCurrent := rolling == nil || ptr.Deref(rolling.Partition, 0) > 0
-	return revision != s.Status.UpdateRevision && (revision != s.Status.CurrentRevision || !usesCurrent)
+	higher, err := readPod(s.object.Name + "-" + strconv.Itoa(s.firstOrdinal()+index+1))
+	if err != nil {
+		return apierrors.IsNotFound(err)
+	}
+	return s.WillUpdate(higher) || higher.DeletionTimestamp != nil || !inspect.UnreadySince(higher).IsZero()
+}
+
+func (s statefulSet) MayWantBack(pod *corev1.Pod, _ SetRevision) bool {
+	return !s.isObserved() && s.WillUpdate(pod)
+}
+
+// ReturnsFromNewestTemplate is false below the partition.
+func (s statefulSet) ReturnsFromNewestTemplate(_ *appsv1.ReplicaSet, pod *corev1.Pod) bool {
+	index, isWanted := s.indexOf(pod)
+	return isWanted && index >= int(s.partition())
+}
+
+func (s statefulSet) Complete(next, running *corev1.Pod) {
+	next.Spec.Hostname = running.Name
+	next.Spec.Subdomain = s.object.Spec.ServiceName
+	for _, claim := range s.object.Spec.VolumeClaimTemplates {
+		source := corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: claim.Name + "-" + running.Name}}
+		next.Spec.Volumes = slices.DeleteFunc(next.Spec.Volumes, func(v corev1.Volume) bool { return v.Name == claim.Name })
+		next.Spec.Volumes = append(next.Spec.Volumes, corev1.Volume{Name: claim.Name, VolumeSource: source})
+	}
+}
+
+func (s statefulSet) HasLeftRevision(pod *corev1.Pod) bool {
+	revision := pod.Labels[appsv1.StatefulSetRevisionLabel]
+	if s.Order() == OnDelete || !s.isObserved() || s.NewestRevision() == "" || revision == "" {
+		return false
+	}
+	// Below a partition, it still uses the revision from before the rollout. So it does for the lower ordinals if the strategy has no
+	// rollingUpdate (newVersionedStatefulSetPod of Kubernetes).
+	usesCurrent := s.object.Spec.UpdateStrategy.RollingUpdate == nil || s.partition() > 0
+	return revision != s.NewestRevision() && (revision != s.object.Status.CurrentRevision || !usesCurrent)
+}
+
+func (s statefulSet) UndoesRollout() bool {
+	return s.isObserved() && s.NewestRevision() != "" && s.NewestRevision() == s.object.Status.CurrentRevision
 }

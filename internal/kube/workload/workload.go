@@ -1,176 +1,147 @@
 package workload
 
 import (
-	"cmp"
-	"maps"
-	"slices"
-	"strconv"
-	"strings"
-	"time"
-
 	appsv1 "k8s.io/api/apps/v1"
-	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
-	apiequality "k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/intstr"
-	"k8s.io/utils/ptr"
-
-	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/intake"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// RevisionAnnotation numbers the ReplicaSets of a Deployment in the order in which they became
-// current, and rolloutRevision those of a Rollout. A rollback gives the old one a new, higher number.
-const RevisionAnnotation, rolloutRevision = "deployment.kubernetes.io/revision", "rollout.argoproj.io/revision"
-
-// HistoryAnnotation lists the numbers that a ReplicaSet had, such as "2,5". Only a return to its
-// template puts an earlier number there.
-const HistoryAnnotation, rolloutHistory = RevisionAnnotation + "-history", rolloutRevision + "-history"
-
-// Revision returns the number of a revision. Zero: it has none yet.
-func Revision(o metav1.Object) int {
-	notes := o.GetAnnotations()
-	n, _ := strconv.Atoi(cmp.Or(notes[RevisionAnnotation], notes[rolloutRevision]))
-	return n
+// Workload is an object that describes pods. Each kind implements as many of the interfaces in this file as it can.
+type Workload interface {
+	// Template returns its pod template, and how many pods it wants: 1 if each node gets one.
+	Template() (*corev1.PodTemplateSpec, int)
 }
 
-// FirstRevision returns the lowest number that a ReplicaSet has had. Controllers also write the
-// current number into the history when they copy another annotation.
-//
-// Revision 5, history "2,5": it was revision 2 before. Revision 5, history "5": it is new.
-func FirstRevision(rs *appsv1.ReplicaSet) int {
-	first := Revision(rs)
-	for text := range strings.SplitSeq(cmp.Or(rs.Annotations[HistoryAnnotation], rs.Annotations[rolloutHistory]), ",") {
-		if n, err := strconv.Atoi(text); err == nil {
-			first = min(first, n)
-		}
+// Rolling is a workload that replaces its pods when its template changes, so Pace can pull first for it.
+type Rolling interface {
+	Workload
+	Selector() *metav1.LabelSelector
+	Order() Order
+	Counts() Counts
+	// Replaces reports whether a pod that the controller deletes is outdated, and gets a replacement. together is how many pods the
+	// rollout deletes before it starts any.
+	Replaces(d Deleted) (together int, replaces bool)
+	// IsPremature reports whether the controller cannot want the deletion of an outdated pod yet. It is false wherever Kubernetes
+	// does not guarantee an order, because a mistake would stall the rollout. readPod returns a pod of the same namespace.
+	IsPremature(d Deleted, readPod func(name string) (*corev1.Pod, error)) bool
+	// MayWantBack reports whether it may want a pod again, after a rollback, that its controller is about to delete. own is the
+	// pod's ReplicaSet, if it has one and that is known.
+	MayWantBack(pod *corev1.Pod, own SetRevision) bool
+	// ReturnsFromNewestTemplate reports whether it answers the loss of a pod with one of its newest template. set is the pod's
+	// ReplicaSet, or nil.
+	ReturnsFromNewestTemplate(set *appsv1.ReplicaSet, pod *corev1.Pod) bool
+	// Complete adds to a pod of its template what the controller would add when it replaces a running pod.
+	Complete(next, running *corev1.Pod)
+}
+
+// Set is a Rolling workload that owns its pods itself, without ReplicaSets.
+type Set interface {
+	Rolling
+	// IsUpdated reports whether a pod has the newest template that the controller has seen.
+	IsUpdated(pod *corev1.Pod) bool
+}
+
+// Ordered is a Set whose replacements keep the names of their predecessors, and whose status names its revisions.
+type Ordered interface {
+	Set
+	// NewestRevision returns the revision label of its next pods, or "".
+	NewestRevision() string
+	// WillUpdate reports whether it replaces a pod that it deletes.
+	WillUpdate(pod *corev1.Pod) bool
+	// HasLeftRevision reports whether it would create no pod of this one's revision any more.
+	HasLeftRevision(pod *corev1.Pod) bool
+	HasOutdatedPods() bool
+	// UndoesRollout reports whether its newest template is the one from before a rollout that was not complete.
+	UndoesRollout() bool
+}
+
+// PerNode is a Set with one pod on each node.
+type PerNode interface {
+	Set
+	// AtOnce returns how many nodes may lack their pod during a rollout without surge.
+	AtOnce() int
+	// MayDeleteAnother reports whether fewer than that do.
+	MayDeleteAnother() bool
+}
+
+// Order says how a rollout replaces a pod.
+type Order int
+
+const (
+	// CreatesFirst keeps the old pod until its replacement runs.
+	CreatesFirst Order = iota
+	// DeletesBefore deletes each pod before its replacement runs.
+	DeletesBefore
+	// OnDelete leaves the deletion to a person or an operator.
+	OnDelete
+)
+
+// Counts are the pods that the status of a workload reports.
+type Counts struct {
+	Wanted, Ready, Available int32
+	// Updated includes the pods that are not meant to get the newest template.
+	Updated int32
+	// Observed says that the controller has seen the last change.
+	Observed bool
+}
+
+// Deleted is a pod whose deletion is requested.
+type Deleted struct {
+	Pod  *corev1.Pod
+	Node *corev1.Node
+	// Sets are the ReplicaSets of a Deployment.
+	Sets []appsv1.ReplicaSet
+	// Next is the spec of the workload's next pod, and FitsNode says that this may run on Node.
+	Next     *corev1.PodSpec
+	FitsNode bool
+}
+
+// TemplateOf is [Workload.Template]. It returns nil if the object describes no pods.
+func TemplateOf(object client.Object) (*corev1.PodTemplateSpec, int) {
+	if w, is := As[Workload](object); is {
+		return w.Template()
 	}
-	return first
+	return nil, 0
 }
 
-// IsSettled reports whether the last rollout of a Deployment is complete.
-func IsSettled(d *appsv1.Deployment) bool {
-	condition := progressCondition(d)
-	return d.Status.ObservedGeneration >= d.Generation && condition.Status == corev1.ConditionTrue && condition.Reason == "NewReplicaSetAvailable"
-}
-
-// progressCondition returns what the Deployment controller says of the last rollout. Zero: nothing
-// yet.
-func progressCondition(d *appsv1.Deployment) (condition appsv1.DeploymentCondition) {
-	for _, c := range d.Status.Conditions {
-		if c.Type == appsv1.DeploymentProgressing {
-			condition = c
-		}
+// SelectorOf is [Rolling.Selector], or nil.
+func SelectorOf(object client.Object) *metav1.LabelSelector {
+	if w, is := As[Rolling](object); is {
+		return w.Selector()
 	}
-	return condition
+	return nil
 }
 
-// isComplete reports whether all pods of a Deployment run its newest template, and no others exist.
-// The condition alone does not tell: after a return to an earlier template it may still be that of
-// the rollout before.
-func isComplete(d *appsv1.Deployment) bool {
-	s, replicas := d.Status, ptr.Deref(d.Spec.Replicas, 1)
-	onlyNewest := s.UpdatedReplicas == replicas && s.Replicas == replicas
-	if s.ObservedGeneration < d.Generation || !onlyNewest {
-		return false
+// CountsOf is [Rolling.Counts], or zero.
+func CountsOf(object client.Object) Counts {
+	if w, is := As[Rolling](object); is {
+		return w.Counts()
 	}
-	return s.AvailableReplicas == replicas || IsSettled(d)
+	return Counts{}
 }
 
-// IsAltered reports whether Pace changed fields of a Deployment.
-func IsAltered(d *appsv1.Deployment) bool {
-	_, saved := d.Annotations[v1alpha1.AnnotationSaved]
-	return saved || d.Labels[v1alpha1.LabelHeld] != ""
+// DeletesBeforeCreating reports whether the rollouts of a workload delete each pod before its replacement runs.
+func DeletesBeforeCreating(object client.Object) bool {
+	w, is := As[Rolling](object)
+	return is && w.Order() == DeletesBefore
 }
 
-// DeletesFirst reports whether a rolling update of a Deployment may delete pods before their
-// successors are ready.
-func DeletesFirst(d *appsv1.Deployment) bool {
-	r := d.Spec.Strategy.RollingUpdate
-	return r != nil && r.MaxUnavailable != nil && !gate.IsZero(r.MaxUnavailable)
+// UpdatesOnDelete reports whether a person or an operator deletes the pods of a workload to update them.
+func UpdatesOnDelete(object client.Object) bool {
+	w, is := As[Rolling](object)
+	return is && w.Order() == OnDelete
 }
 
-// DaemonsAtOnce returns how many nodes may lack their pod while a DaemonSet without surge rolls out.
-func DaemonsAtOnce(set *appsv1.DaemonSet) int {
-	bound := ptr.Deref(set.Spec.UpdateStrategy.RollingUpdate, appsv1.RollingUpdateDaemonSet{}).MaxUnavailable
-	allowed, _ := intstr.GetScaledValueFromIntOrPercent(bound, int(set.Status.DesiredNumberScheduled), true) // 0 with an error
-	return max(allowed, 1)
+// ReturnsFromNewestTemplate is [Rolling.ReturnsFromNewestTemplate], or false.
+func ReturnsFromNewestTemplate(object client.Object, set *appsv1.ReplicaSet, p *corev1.Pod) bool {
+	w, is := As[Rolling](object)
+	return is && w.ReturnsFromNewestTemplate(set, p)
 }
 
-// Bounds returns how many pods a rolling update may add, and how many it may remove, at once. It
-// goes by what the user wrote, and not by what Pace changed while pods are held.
-func Bounds(d *appsv1.Deployment) (surge, unavailable int32) {
-	d = d.DeepCopy()
-	gate.Restore(d)
-	replicas := ptr.Deref(d.Spec.Replicas, 1)
-	bound := func(value *intstr.IntOrString, roundUp bool) int32 {
-		n, _ := intstr.GetScaledValueFromIntOrPercent(cmp.Or(value, new(intstr.FromString("25%"))), int(replicas), roundUp)
-		return min(max(int32(n), 0), replicas) // the API server rejects other text
-	}
-	rolling := ptr.Deref(d.Spec.Strategy.RollingUpdate, appsv1.RollingUpdateDeployment{})
-	return bound(rolling.MaxSurge, true), bound(rolling.MaxUnavailable, false)
+// ReturnsUpdated reports whether a workload replaces an evicted pod with one of a newer template. An Ordered one does, even with
+// OnDelete.
+func ReturnsUpdated(object client.Object, p *corev1.Pod) bool {
+	w, is := As[Ordered](object)
+	return is && w.ReturnsFromNewestTemplate(nil, p) && RevisionOf(p) != w.NewestRevision()
 }
-
-// SameTemplate reports whether a ReplicaSet runs a Deployment's template. The hash that the
-// Deployment controller adds does not count.
-func SameTemplate(d *appsv1.Deployment, template *corev1.PodTemplateSpec) bool {
-	want, got := d.Spec.Template, *template // copies: only their labels are replaced
-	want.Labels, got.Labels = withoutHash(want.Labels), withoutHash(got.Labels)
-	return apiequality.Semantic.DeepEqual(&want, &got)
-}
-
-func withoutHash(labels map[string]string) map[string]string {
-	out := maps.Clone(labels)
-	delete(out, appsv1.DefaultDeploymentUniqueLabelKey)
-	return out
-}
-
-// HasDeadline reports whether a Job must end within some time after its start. That time runs while
-// its pods are held.
-func HasDeadline(j *batchv1.Job) bool { return j.Spec.ActiveDeadlineSeconds != nil }
-
-// JobPods returns how many pods a Job runs at once, at most.
-func JobPods(j *batchv1.Job) int {
-	wanted := int(ptr.Deref(j.Spec.Parallelism, 1))
-	if j.Spec.Completions != nil {
-		wanted = min(wanted, int(*j.Spec.Completions-j.Status.Succeeded))
-	}
-	return max(wanted, 0)
-}
-
-// JobEnded reports whether a Job is complete or has failed.
-func JobEnded(j *batchv1.Job) bool {
-	return slices.ContainsFunc(j.Status.Conditions, func(c batchv1.JobCondition) bool {
-		return (c.Type == batchv1.JobComplete || c.Type == batchv1.JobFailed) && c.Status == corev1.ConditionTrue
-	})
-}
-
-// DueJob is a Job that must be changed, since its pods are held or no longer are.
-type DueJob struct {
-	*batchv1.Job
-	// Since is when the first held pod was created. Until is when the last hold ends, as far as is
-	// known. Zero: no pod is held.
-	Since, Until time.Time
-}
-
-// Settle changes a Job to what it must be at now.
-func (d DueJob) Settle(next *batchv1.Job, now time.Time) {
-	switch {
-	case gate.Unsuspend(next): // the Job makes its pods, and each is held by itself
-	case d.Since.IsZero():
-		gate.EndHolds(next, now)
-	default:
-		gate.Lengthen(next, d.Since, d.Until)
-	}
-	if JobEnded(next) {
-		delete(next.Annotations, v1alpha1.AnnotationSaved)
-	}
-}
-
-// TemplateGenerationLabel is on the pods of a DaemonSet. Source: IsPodUpdated in pkg/controller/daemon/util of Kubernetes 1.37.
-const TemplateGenerationLabel = "pod-template-generation"
-
-// SetRevision is a revision of a workload that makes ReplicaSets.
-type SetRevision = intake.Revision[*corev1.PodTemplateSpec]

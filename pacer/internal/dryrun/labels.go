@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/pullpace/pace/internal/kube/ruleset"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/pullpod"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 )
@@ -25,7 +26,7 @@ import (
 func (p Previewer) safeLabels(ctx context.Context, request ruleset.PreviewRequest) []map[string]string {
 	own := maps.Clone(cmp.Or(request.Written, request.Kept).Labels)
 	maps.DeleteFunc(own, func(key, _ string) bool {
-		return strings.HasPrefix(key, v1alpha1.Group+"/") || slices.Contains(ruleset.ControllerLabels(), key)
+		return strings.HasPrefix(key, v1alpha1.Group+"/") || slices.Contains(workload.ControllerLabels(), key)
 	})
 	selectors, err := p.selectors(ctx, request)
 	if err != nil {

@@ -38,7 +38,7 @@ func (r *Reader) readPullFirst(ctx context.Context) {
 // readFailingSets reads the StatefulSets if one of their pods fails to pull, because it may have a revision that they have left.
 func (r *Reader) readFailingSets(ctx context.Context) {
 	for i := range r.Pods {
-		if p := &r.Pods[i]; p.Labels[appsv1.StatefulSetRevisionLabel] != "" && len(inspect.Failing(p)) > 0 && workload.OwnerOf(p).Kind == "StatefulSet" {
+		if p := &r.Pods[i]; p.Labels[appsv1.StatefulSetRevisionLabel] != "" && len(inspect.Failing(p)) > 0 && workload.Is[workload.Ordered](workload.OwnerOf(p).Kind) {
 			r.StatefulSets = Part(ctx, r, doctor.StatefulSets, &r.objects.StatefulSets)
 			return
 		}

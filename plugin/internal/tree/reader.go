@@ -8,7 +8,6 @@ import (
 	"slices"
 	"time"
 
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -24,7 +23,6 @@ import (
 	"github.com/pullpace/pace/plugin/internal/cli"
 	"github.com/pullpace/pace/plugin/internal/holds"
 	"github.com/pullpace/pace/plugin/internal/informer"
-	"github.com/pullpace/pace/plugin/internal/workloads"
 	"github.com/pullpace/pace/plugin/progress"
 	"github.com/pullpace/pace/plugin/view"
 )
@@ -154,15 +152,8 @@ func (r *Reader) OfRollout(ctx context.Context, world progress.World) view.Tree 
 }
 
 // WatchPodsOf watches the pods of a StatefulSet or a DaemonSet until ctx ends.
-func (r *Reader) WatchPodsOf(ctx context.Context, workload client.Object) (cache.Store, error) {
-	var selector *metav1.LabelSelector
-	switch w := workload.(type) {
-	case *appsv1.DaemonSet:
-		selector = w.Spec.Selector
-	case *appsv1.StatefulSet:
-		selector = w.Spec.Selector
-	}
-	labelled, err := metav1.LabelSelectorAsSelector(selector)
+func (r *Reader) WatchPodsOf(ctx context.Context, object client.Object) (cache.Store, error) {
+	labelled, err := metav1.LabelSelectorAsSelector(workload.SelectorOf(object))
 	if err != nil {
 		return nil, fmt.Errorf("reading the selector of %s: %w", r.target, err)
 	}
@@ -175,18 +166,19 @@ func (r *Reader) WatchPodsOf(ctx context.Context, workload client.Object) (cache
 
 // OfInPlace returns the tree of a StatefulSet or a DaemonSet.
 func (r *Reader) OfInPlace(ctx context.Context, object client.Object, pods cache.Store) view.Tree {
-	updated, ready, wanted, current := workloads.PodCounts(object)
+	set, isSet := workload.As[workload.Set](object)
+	counts := workload.CountsOf(object)
 	newPods := view.Where(informer.Items[corev1.Pod](pods), func(pod *corev1.Pod) bool {
-		return metav1.IsControlledBy(pod, object) && pod.DeletionTimestamp == nil && isUpdated(object, pod)
+		return metav1.IsControlledBy(pod, object) && pod.DeletionTimestamp == nil && isSet && set.IsUpdated(pod)
 	})
-	t := r.ofWorkload(workload.PodsIn(object), newPods, int(wanted))
+	t := r.ofWorkload(workload.PodsIn(object), newPods, int(counts.Wanted))
 	kept := view.Where(informer.Items[corev1.Pod](pods), gate.Kept)
 	r.addKept(ctx, &t, view.Each(kept, func(pod *corev1.Pod) corev1.Pod { return *pod }))
 	t.State = stateOfBranches(t.Branches)
 	if t.HeldDeletion != nil {
 		t.State = StateOfHeldDeletion(object)
 	}
-	if current && updated >= wanted && ready >= wanted {
+	if counts.Observed && counts.Updated >= counts.Wanted && counts.Ready >= counts.Wanted {
 		t.State = view.Done
 	}
 	return t
@@ -198,14 +190,6 @@ func StateOfHeldDeletion(workload client.Object) string {
 		return view.PausedState
 	}
 	return view.HeldState
-}
-
-// isUpdated reports whether a pod of a StatefulSet or a DaemonSet has the newest template.
-func isUpdated(workload client.Object, pod *corev1.Pod) bool {
-	if set, ok := workload.(*appsv1.StatefulSet); ok {
-		return pod.Labels[appsv1.ControllerRevisionHashLabelKey] == set.Status.UpdateRevision
-	}
-	return pod.Labels["pod-template-generation"] == workload.GetAnnotations()[appsv1.DeprecatedTemplateGeneration]
 }
 
 // ofPool returns the tree of a node pool. The watched nodes are those of the pool, and all has the pods of the cluster.

@@ -8,9 +8,9 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/progress"
@@ -89,25 +89,7 @@ func (w Workload) StartWatch(ctx context.Context, c client.WithWatch) (*progress
 
 // DeletesFirst reports whether such a workload deletes a pod before it starts the next one. The pod is then away for as
 // long as its node pulls.
-func DeletesFirst(k cluster.Kind) bool { return k == cluster.DaemonSet || k == cluster.StatefulSet }
-
-// PodCounts returns how many pods such a workload has. current is false as long as its controller has not seen the last
-// change.
-func PodCounts(obj client.Object) (updated, ready, wanted int32, current bool) {
-	switch w := obj.(type) {
-	case *appsv1.DaemonSet:
-		s := w.Status
-		return s.UpdatedNumberScheduled, s.NumberReady, s.DesiredNumberScheduled, s.ObservedGeneration >= w.Generation
-	case *appsv1.StatefulSet:
-		updated, wanted = w.Status.UpdatedReplicas, ptr.Deref(w.Spec.Replicas, 1)
-		if r := w.Spec.UpdateStrategy.RollingUpdate; r != nil {
-			// Pods below the partition keep the old template. Partition 2 of 5: done when 3 are updated.
-			updated = min(wanted, updated+ptr.Deref(r.Partition, 0))
-		}
-		return updated, w.Status.ReadyReplicas, wanted, w.Status.ObservedGeneration >= w.Generation
-	}
-	return 0, 0, 0, false
-}
+func DeletesFirst(k cluster.Kind) bool { return workload.Is[workload.Set](string(k)) }
 
 func GetObject(ctx context.Context, c client.Reader, namespace string, t cluster.Target) (client.Object, error) {
 	obj, err := cluster.Empty(t)
