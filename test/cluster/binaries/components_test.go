@@ -57,7 +57,7 @@ func TestMissingNamesWhatIsNotBuilt(t *testing.T) {
 // Shared packages are compiled once only if both modules use the same version.
 func TestTheMainModuleAndTheClusterShareTheirVersions(t *testing.T) {
 	t.Parallel()
-	for _, module := range []string{"cluster", "karpenter", "kwok"} {
+	for _, module := range []string{"cluster", "helm", "karpenter", "kwok", "../../upstream"} {
 		checkSharedVersions(t, module)
 	}
 }
@@ -77,13 +77,13 @@ func checkSharedVersions(t *testing.T, module string) {
 	shared := 0
 	for _, found := range line.FindAllStringSubmatch(string(content), -1) {
 		theirs, both := versions[found[1]]
-		// containerd needs a newer version, and few packages of the cluster use it.
+		// containerd needs a newer version, and few packages use it.
 		if !both || found[1] == "github.com/sirupsen/logrus" {
 			continue
 		}
 		shared++
 		if theirs != found[2] {
-			t.Errorf("%s is %s in the main module and %s in modules/%s/go.mod: replace it there", found[1], found[2], theirs, module)
+			t.Errorf("%s is %s in the main module and %s in the module %s: replace it there", found[1], found[2], theirs, module)
 		}
 	}
 	if shared < 50 {

@@ -143,7 +143,8 @@ require (
 // As in the module of the cluster, so that what both need is compiled once.
 replace (
 	dario.cat/mergo => dario.cat/mergo v1.0.2
-	github.com/go-errors/errors => github.com/go-errors/errors v1.4.2
+	github.com/BurntSushi/toml => github.com/BurntSushi/toml v1.4.1-0.20240526193622-a339e1f7089c
+	github.com/go-errors/errors => github.com/go-errors/errors v1.5.1
 	github.com/go-logr/logr => github.com/go-logr/logr v1.4.3
 	github.com/tetratelabs/wazero => github.com/tetratelabs/wazero v1.11.0
 	go.opentelemetry.io/proto/otlp => go.opentelemetry.io/proto/otlp v1.10.0
