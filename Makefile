@@ -29,6 +29,7 @@ image: ## the controller's image for every platform, into dist/
 dist: ## all that is published, into dist/: image, plugin, manifests, chart, what they are made of; KEY=key.pem signs
 	$(GO) run ./release/cmd/release $(if $(VERSION),-version $(VERSION)) $(if $(KEY),-key $(KEY))
 
+# Tests pass -vet=off, because make lint does that work. With the other settings of go test, vet would analyze all dependencies again.
 .PHONY: check
 check: ## the quick tests of every package; LONG=1 adds the long campaigns
 	$(GO) test -vet=off -timeout 30m $(if $(LONG),,-short) ./...
@@ -44,13 +45,14 @@ race: ## the quick tests of the packages with goroutines, with the race detector
 lint: ## gofmt, vet and staticcheck
 	@test -z "$$(gofmt -l $$(git ls-files '*.go'))" || { echo 'not gofmted:'; gofmt -l $$(git ls-files '*.go'); exit 1; }
 	$(GO) vet ./...
+	cd test/upstream && $(GO) vet ./...
 	$(GO) tool staticcheck ./...
 
 .PHONY: test
 test: lint ## lint, all unit tests, a real browser, and every use of Pace on real clusters; SEED=2 is another order of those cases
 	$(MAKE) check LONG=1
-	cd test/upstream && $(GO) test ./... # what Pace believes of other software
-	CI=true $(GO) test -count=1 -timeout 10m ./test/browser/...
+	cd test/upstream && $(GO) test -vet=off ./... # what Pace believes of other software
+	CI=true $(GO) test -vet=off -count=1 -timeout 10m ./test/browser/...
 	$(MAKE) e2e SUITE=promises SEED=$(or $(SEED),1)
 
 .PHONY: demo
@@ -71,14 +73,14 @@ suites:
 
 .PHONY: cluster
 cluster: ## the tests of the test cluster itself
-	CI=true PACE_CLUSTER=1 $(GO) test -count=1 -timeout 25m ./test/cluster/...
+	CI=true PACE_CLUSTER=1 $(GO) test -vet=off -count=1 -timeout 25m ./test/cluster/...
 
 .PHONY: oldest
 oldest: ## the main job on the oldest Kubernetes that Pace is tested on, with Helm 3
 	PACE_CLUSTER_OLDEST=1 $(GO) run ./test/e2e/cmd/e2e -suite main -run '^(paced|follow-the-image|images-ahead|mid-hold|charted|uninstall)$$'
 
 .PHONY: bench
-bench: ## benchmarks of the decision code and the simulator, then what Pace costs real clusters, one of 5,000 nodes
+bench: ## benchmarks of the decision code and the simulator, then what Pace costs real clusters, one of 5,000 nodes, and what it gains there
 	$(GO) test -run '^$$' -bench . -benchmem ./pacer/... ./simulate/...
 	$(GO) run ./test/bench/simulator
 	$(GO) run ./test/bench
@@ -87,6 +89,7 @@ bench: ## benchmarks of the decision code and the simulator, then what Pace cost
 	$(GO) run ./test/bench/requests
 	$(GO) run ./test/bench/scale
 	$(GO) run ./test/bench/scale -answers -nodes 1000 -pods 30000 -each 30 -share 3
+	$(MAKE) suites SUITE=benchmarks
 
 .PHONY: chaos
 chaos: ## a randomised fault campaign on the real cluster; SEED repeats one

@@ -204,7 +204,7 @@ func startsPods(u *unstructured.Unstructured) bool {
 // surveyChosen returns what the user has chosen, which spares the rendering of what it rules out.
 func (r *repository) surveyChosen(ctx context.Context, candidates []*root) []*root {
 	chosen := r.uncovered(ctx, slices.DeleteFunc(slices.Clone(candidates), func(x *root) bool { return !r.isAtChoice(x) }), nil)
-	// A choice of clusters/prod also chooses the chart around clusters/prod/values.yaml.
+	// A chosen file of values stands for its chart, rendered with those values.
 	for i, x := range chosen {
 		if chart := r.chartFor(x, candidates); chart != nil && len(r.Values) == 0 {
 			chosen[i] = variantOf(chart, x)

@@ -46,10 +46,13 @@ func backOffEnds(ctx context.Context, s *scene, r *suite.Report) error {
 	r.Note("after_refill", after)
 	r.Note("left_alone", unpacedRun.after)
 	r.Note("renewed", renewed)
-	if renewed == 0 || after >= unpacedRun.after {
-		err = fmt.Errorf("%d pods were replaced, and the last ran %s after units were back; left alone %s after", renewed, after, unpacedRun.after)
+	if after >= unpacedRun.after {
+		r.Miss(fmt.Errorf("the last pod ran %s after the quota was back, and %s after it without Pace", after, unpacedRun.after))
 	}
-	return err
+	if renewed == 0 {
+		return errors.New("no pod was replaced")
+	}
+	return nil
 }
 
 // runAgents runs a pod on each node while the account is empty. It returns how long after the

@@ -66,10 +66,10 @@ func sharedCases() []stage.Case {
 	revoked := login
 	revoked.PullSecrets = []string{spareSecretName}
 	return []stage.Case{
-		newCase("throttle-mid-rollout", stage.Options{}, throttledMidRollout).Nightly(),
+		newCase("throttle-mid-rollout", stage.Options{}, throttledMidRollout).Nightly().Measured(),
 		newCase("registry-down-40s", hasty, registryDown).Nightly(),
 		newCase("denies-for-ever", stage.Options{Breaker: hastyBreaker(), Policy: boundedHolds()}, deniesForEver),
-		newCase("back-off-ends", stage.Options{Window: emptyAccount}, backOffEnds),
+		newCase("back-off-ends", stage.Options{Window: emptyAccount}, backOffEnds).Measured(),
 		newCase("revoked-secret", revoked, revokedSecret).Nightly(),
 		newCase("token-throttled", login, tokenThrottled).Nightly(),
 		newCase("head-only-429", hasty, headsThrottled),

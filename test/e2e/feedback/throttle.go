@@ -61,11 +61,10 @@ func throttledMidRollout(ctx context.Context, s *scene, r *suite.Report) error {
 	}
 	paced, control := s.Throttled(time.Time{}), alone.Throttled(time.Time{})
 	r.Note("unpaced_429", control)
-	err = st.checkContained(ctx, r, false)
 	if control < unpacedFactor*paced {
-		err = errors.Join(err, fmt.Errorf("unpaced the nodes met %d answers of 429, want %d times the %d of the paced run at least", control, unpacedFactor, paced))
+		r.Miss(fmt.Errorf("unpaced the nodes met %d answers of 429, want %d times the %d of the paced run at least", control, unpacedFactor, paced))
 	}
-	return errors.Join(err, st.checkResumed(ctx, r))
+	return errors.Join(st.checkContained(ctx, r, false), st.checkResumed(ctx, r))
 }
 
 // tokenThrottled makes the token service refuse logins for a while, so no pull reaches the

@@ -38,13 +38,13 @@ const patience = 100 * time.Second
 func Plans() []stage.Plan {
 	var usual stage.Setup
 	return slices.Concat(
-		stage.Setup{Measures: true}.Exclusive("timed", "it compares times with those of a calibrated simulation",
-			judgedCase("unpaced", stage.Options{NotPaced: true, NoBudget: true, Limit: limit}, "none"),
-			judgedCase("paced", stage.Options{Limit: limit}, "pace"),
-			stage.Case{Name: "replaced", Run: compareReplacement},
+		stage.Setup{Calibrates: true}.InTurn("timed", "its simulation has no other pods",
+			judgedCase("unpaced", stage.Options{NotPaced: true, NoBudget: true, Limit: limit}, "none").Measured(),
+			judgedCase("paced", stage.Options{Limit: limit}, "pace").Measured(),
+			stage.Case{Name: "replaced", Run: compareReplacement}.Measured(),
 		),
 		usual.Alone("it narrows the link of all nodes",
-			stage.Case{Name: "narrow-link", Run: compareNarrowLink},
+			stage.Case{Name: "narrow-link", Run: compareNarrowLink}.OnlyMeasured(),
 		),
 		usual.Alone("its simulation has no other pods",
 			stage.NewCase("evictions", stage.Options{Limit: evictionLimit, Window: evictionWindow}, compareEvictions),
@@ -99,7 +99,21 @@ func judgeRun(ctx context.Context, r *suite.Report, s *stage.Stage, run trace.Ru
 		return err
 	}
 	fmt.Print(table)
-	return judge(prediction, before.checkSame(after))
+	var exact, timed view.Prediction
+	for _, row := range prediction.Rows {
+		if isExact(row.Metric) {
+			exact.Rows = append(exact.Rows, row)
+		} else {
+			timed.Rows = append(timed.Rows, row)
+		}
+	}
+	r.Miss(judge(timed, before.checkSame(after)))
+	return judge(exact, nil)
+}
+
+// isExact reports whether a metric has the same value on any machine.
+func isExact(metric string) bool {
+	return metric == "unitsCharged" || metric == "pulls" || metric == "unfinishedPods"
 }
 
 // measureMachine measures pods on a stage whose registry refuses nothing.
@@ -150,17 +164,17 @@ func judge(p view.Prediction, changed error) error {
 		}
 		difference := math.Abs(*row.Predicted - *row.Actual)
 		tolerance := math.Inf(1)
-		switch row.Metric {
-		case "unitsCharged", "pulls", "unfinishedPods":
+		switch {
+		case isExact(row.Metric):
 			tolerance = 0
 			difference = max(difference, math.Abs(*row.Max-*row.Actual), math.Abs(*row.Min-*row.Actual))
-		case "throttled":
+		case row.Metric == "throttled":
 			if !row.Within {
 				wrongCounts = append(wrongCounts, fmt.Errorf("throttled: %.0f is not what any replication came to, %.0f - %.0f", *row.Actual, *row.Min, *row.Max))
 			}
-		case "podReadySeconds.p50":
+		case row.Metric == "podReadySeconds.p50":
 			tolerance = max(2, *row.Actual/10)
-		case "podReadySeconds.p95":
+		case row.Metric == "podReadySeconds.p95":
 			tolerance = *row.Actual / 4
 		}
 		if difference <= tolerance {

@@ -42,7 +42,7 @@ func compareNarrowLink(ctx context.Context, lab *stage.Lab, r *suite.Report) err
 	r.Note("simulated", fmt.Sprintf("%.1fs", predicted))
 	// The same tolerance as for the 95th percentile of the other cases.
 	if math.Abs(predicted-actual) > actual/4 {
-		return fmt.Errorf("%w: the last pod was ready after %.1f s, and the simulation says %.1f s", errTimes, actual, predicted)
+		r.Miss(fmt.Errorf("%w: the last pod was ready after %.1f s, and the simulation says %.1f s", errTimes, actual, predicted))
 	}
 	return nil
 }

@@ -25,16 +25,14 @@ func Plans() []stage.Plan {
 	setup := stage.Setup{Machines: nodes}
 	return slices.Concat(
 		setup.Alone("it takes nodes away, also those of the controller",
-			stage.NewCase("drained", quota(3*time.Minute), drainDeployment),
-			stage.NewCase("drained-unaware", quota(3*time.Minute), drainUnaware),
-			stage.NewCase("drained-set", quota(time.Hour), drainStatefulSet),
-			stage.NewCase("killed", quota(3*time.Minute), killNode),
+			stage.NewCase("drained", quota(3*time.Minute), drainDeployment).Measured(),
+			stage.NewCase("drained-unaware", quota(3*time.Minute), drainUnaware).Measured(),
+			stage.NewCase("drained-set", quota(time.Hour), drainStatefulSet).Measured(),
+			stage.NewCase("killed", quota(3*time.Minute), killNode).Measured(),
 			// The drains must end over 30 s before the quota returns, because Pace does not pack pods to avoid a shorter wait. The window
 			// also outlasts the 2 minutes for which rebalancing pauses if a drain undoes a move.
 			stage.NewCase("drained-in-turn", quota(3*time.Minute), drainInTurn).Within(8*time.Minute),
-		),
-		setup.Exclusive("two-nodes", "each of its losses must be over in 15 s, with a new leader and two starts of each pod",
-			stage.Case{Name: "two-nodes", Run: loseRepeatedly, Patience: losses * time.Minute},
+			stage.Case{Name: "two-nodes", Run: loseRepeatedly, Patience: measuredLosses * time.Minute}.Measured(),
 		),
 		setup.Alone("it reads the status of the whole cluster",
 			// It takes a sixth of a window, then a minute until the next look, and 15 s for each move.

@@ -20,10 +20,14 @@ import (
 	"github.com/pullpace/pace/test/registry"
 )
 
-// losses is how often the loss is played. A fault that shows in one loss of ten is missed in 4 % of the runs.
-const losses = 30
+const (
+	// A test plays each kind of loss once.
+	lossKinds = 6
+	// measuredLosses is how many a benchmark plays. A delay that shows in one loss of ten is missed in 4 % of the runs.
+	measuredLosses = 30
+)
 
-// lossKind is one way to lose a node. Six kinds take turns.
+// lossKind is one way to lose a node. The kinds take turns.
 type lossKind struct {
 	// replica is what runs on the lost node beside the pods: the leader, the standby, or no replica.
 	replica string
@@ -39,6 +43,10 @@ func kindOfLoss(i int) lossKind {
 // loseRepeatedly drains one of the two nodes of a service again and again. Each loss has a registry host
 // of its own, so that nothing that Pace has learned helps it.
 func loseRepeatedly(ctx context.Context, lab *stage.Lab, r *suite.Report) error {
+	losses := lossKinds
+	if lab.IsBenchmark {
+		losses = measuredLosses
+	}
 	var times []time.Duration
 	var refused []int
 	defer func() {
@@ -54,6 +62,9 @@ func loseRepeatedly(ctx context.Context, lab *stage.Lab, r *suite.Report) error 
 		took, err := loseOneOfTwo(ctx, s, kindOfLoss(i))
 		if err != nil {
 			return fmt.Errorf("loss %d, %+v: %w", i+1, kindOfLoss(i), err)
+		}
+		if took > readyWithin {
+			r.Miss(fmt.Errorf("loss %d, %+v: all pods were ready again after %s, want at most %s", i+1, kindOfLoss(i), took, readyWithin))
 		}
 		times = append(times, took.Round(time.Second/10))
 		refused = append(refused, s.Throttled(time.Time{}))
@@ -84,9 +95,9 @@ func loseOneOfTwo(ctx context.Context, s *stage.Stage, kind lossKind) (took time
 	go func() {
 		drained <- s.Kubectl(ctx, "drain", lost, "--ignore-daemonsets", "--delete-emptydir-data").Tells(0)
 	}()
-	soon, cancel := context.WithTimeout(ctx, readyWithin)
+	soon, cancel := context.WithTimeout(ctx, s.Options.Window)
 	defer cancel()
-	_, err = s.AwaitPods(soon, app, fmt.Sprintf("all pods to be ready on %s within %s", kept, readyWithin), func(pods []corev1.Pod) bool {
+	_, err = s.AwaitPods(soon, app, fmt.Sprintf("all pods to be ready on %s before the quota returns", kept), func(pods []corev1.Pod) bool {
 		return podsByNode(pods)[kept] == replicas
 	})
 	took = time.Since(began)

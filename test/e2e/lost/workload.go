@@ -164,18 +164,20 @@ func (w *workload) drain(ctx context.Context) (err error) {
 	return w.checkReadyElsewhere(ctx, began)
 }
 
-// checkReadyElsewhere returns an error unless all pods are soon ready on other nodes, without a
+// checkReadyElsewhere returns an error unless all pods become ready on other nodes, without a
 // request to the registry. lost is when Kubernetes began to replace them.
 func (w *workload) checkReadyElsewhere(ctx context.Context, lost time.Time) error {
-	soon, cancel := context.WithDeadline(ctx, lost.Add(readyWithin))
-	defer cancel()
-	_, err := w.AwaitPods(soon, app, fmt.Sprintf("all pods to be ready again %s after %s went", readyWithin, w.fullestNode), func(pods []corev1.Pod) bool {
+	_, err := w.AwaitPods(ctx, app, fmt.Sprintf("all pods to be ready again after %s went", w.fullestNode), func(pods []corev1.Pod) bool {
 		if !w.unaware {
 			w.useUpLimit() // also pulls that came back meanwhile
 		}
 		return stage.Count(pods, func(p *corev1.Pod) bool { return ready(p) && p.Spec.NodeName != w.fullestNode }) == replicas
 	})
-	w.report.Note("back_after", time.Since(lost).Round(time.Second/10))
+	took := time.Since(lost).Round(time.Second / 10)
+	w.report.Note("back_after", took)
+	if took > readyWithin {
+		w.report.Miss(fmt.Errorf("all pods were ready again after %s, want at most %s", took, readyWithin))
+	}
 	asked := w.Own()
 	asked.Kind, asked.NotBefore = registry.ManifestGET, lost
 	if n := w.Registry.Log().Count(asked); n > 0 && !w.unaware {

@@ -125,7 +125,7 @@ func disturbingPlans() []stage.Plan {
 			stage.NewCase("egress-per-node", stage.Options{Window: anHour, NoBudget: true}, egressPerNode).Nightly(),
 		),
 		usual.Alone("it times the controller",
-			stage.NewCase("headers-vanish", stage.Options{}, headersVanish).Nightly(),
+			stage.NewCase("headers-vanish", stage.Options{}, headersVanish).Nightly().Measured(),
 		),
 		stage.Setup{Machines: 1}.Alone("its node would count in the spread constraints of other cases",
 			// A kubelet cleans up every 5 minutes, and spares what it has not seen before.
@@ -138,7 +138,7 @@ func disturbingPlans() []stage.Plan {
 			stage.NewCase("burst", stage.Options{Limit: 100, Window: anHour}, burst).ThenReplayed().Within(8*time.Minute).Nightly(),
 		),
 		usual.Exclusive("one-screen", "its 1,000 pods take the whole machine",
-			stage.NewCase("one-screen", crowdStage, oneScreen).Within(12*time.Minute).Nightly(),
+			stage.NewCase("one-screen", crowdStage, oneScreen).Within(12*time.Minute).Nightly().Measured(),
 		),
 	)
 }

@@ -162,7 +162,8 @@ func headersVanish(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 		return err
 	}
 	r.Note("spread", s.Spread().Round(100*time.Millisecond))
-	return errors.Join(checkPaceWithoutHeaders(ctx, s, w), s.CheckNoneRefused(), s.CheckCharged(pulls))
+	r.Miss(checkPaceWithoutHeaders(ctx, s, w))
+	return errors.Join(s.CheckNoneRefused(), s.CheckCharged(pulls))
 }
 
 // checkPaceWithoutHeaders returns an error if a pod was released later than necessary. Without

@@ -75,7 +75,7 @@ func oneScreen(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	r.Note("explained_after", took.Round(100*time.Millisecond))
 	r.Note("conditions", stage.Count(pods, stage.HeldFor(core.WaitingForBudget)))
 	if took > reasonWithin {
-		return fmt.Errorf("every pod had its Reason %s after the last was created, want %s at most", took, reasonWithin)
+		r.Miss(fmt.Errorf("every pod had its Reason %s after the last was created, want %s at most", took, reasonWithin))
 	}
 	return checkScreen(s, page.Stdout, s.Kubectl(ctx, "pace", "status", "-o", "wide").Stdout)
 }

@@ -45,10 +45,10 @@ func drifted(ctx context.Context, s *scene, r *suite.Report) error {
 	for name := range services {
 		r.Note(name+"_down", fmt.Sprintf("%.1fs (ample quota %.1fs)", spent[name].Seconds(), ample[name].Seconds()))
 		if spent[name] > ample[name]+pullfirst.DownMargin {
-			err = errors.Join(err, fmt.Errorf("%s was down for %s, want at most %s more than the %s with an ample quota", name, spent[name], pullfirst.DownMargin, ample[name]))
+			r.Miss(fmt.Errorf("%s was down for %s, want at most %s more than the %s with an ample quota", name, spent[name], pullfirst.DownMargin, ample[name]))
 		}
 	}
-	return errors.Join(err, s.CheckNoneRefused())
+	return s.CheckNoneRefused()
 }
 
 // spendQuotaInHalves lets a probe see the first half go. If more than half went at once, Pace would doubt the registry's headers,

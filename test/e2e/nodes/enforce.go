@@ -30,7 +30,7 @@ func EnforcePlans() []stage.Plan {
 			newCase("mode-without-controller", spent, leftMidHold("shadow", removeController, "the controller is down")).Nightly(),
 		),
 		holdingNodes.Alone("Pace takes a cluster-autoscaler to serve all nodes",
-			needsClusterAutoscaler(newCase("autoscaler-later", notOptedIn, autoscalerLater)).Nightly(),
+			needsClusterAutoscaler(newCase("autoscaler-later", notOptedIn, autoscalerLater)).Nightly().Measured(),
 		),
 		withoutPace().Alone("it upgrades Pace",
 			stage.UpgradeCase("from-"+stage.NewestCommit+"-mid-hold", stage.NewestCommit, stage.Options{NoBudget: true}, upgradedMidHold),

@@ -108,7 +108,7 @@ func comparePools(ctx context.Context, paced, alone *growingPool, r *suite.Repor
 	r.Note("added_paced", withPace)
 	r.Note("added_alone", without)
 	if 10*withPace > 11*without {
-		return fmt.Errorf("with Pace the autoscaler added %d nodes, want at most a tenth more than %d", withPace, without)
+		r.Miss(fmt.Errorf("with Pace the autoscaler added %d nodes, want at most a tenth more than %d", withPace, without))
 	}
 	return nil
 }

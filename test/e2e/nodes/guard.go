@@ -31,7 +31,7 @@ func guardCase(name string, c guardCluster) stage.Case {
 		}
 		return compareScaleUps(ctx, &scene{Stage: s}, c, r)
 	}
-	guarded := stage.NewCase(name, stage.Options{Limit: c.limit, Window: guardWindow}, play).Within(severalWindows).Nightly()
+	guarded := stage.NewCase(name, stage.Options{Limit: c.limit, Window: guardWindow}, play).Within(severalWindows).Nightly().Measured()
 	if c.usesClusterAutoscaler {
 		return needsClusterAutoscaler(guarded)
 	}
@@ -58,7 +58,11 @@ func compareScaleUps(ctx context.Context, s *scene, c guardCluster, r *suite.Rep
 	err = errors.Join(paced.simulate(ctx), alone.simulate(ctx))
 	r.Note("paced", paced.outcome)
 	r.Note("alone", alone.outcome)
-	return errors.Join(err, paced.statusErr, checkGain(paced.outcome, alone.outcome))
+	r.Miss(checkGain(paced.outcome, alone.outcome))
+	if paced.outcome.stuck >= alone.outcome.stuck {
+		err = errors.Join(err, errors.New("no fewer pods are stuck with Pace than without"))
+	}
+	return errors.Join(err, paced.statusErr)
 }
 
 // runTogether starts the scale-ups at the same time, and measures them at the same time, because throttled pods collect 429s for
@@ -101,7 +105,7 @@ func inEach(ctx context.Context, runs []*guardRun, steps ...func(*guardRun, cont
 	return nil
 }
 
-// checkGain returns an error for each promise that the outcomes break.
+// checkGain returns an error for each bound that the outcomes miss.
 func checkGain(paced, alone guardOutcome) error {
 	var broken []error
 	if 3*alone.stuck < guardNewPods {

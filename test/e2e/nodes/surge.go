@@ -156,25 +156,30 @@ func (s *scene) surgeAlone(ctx context.Context, services int) (surgeOutcome, err
 	return control.surge(ctx, services)
 }
 
-// surged grows 20 services on a short quota, with Pace and without. The simulator must foresee the pulls without Pace within a third.
+// surged grows 20 services on a short quota. A benchmark repeats that without Pace, and the simulator must foresee those pulls within
+// a third.
 func surged(ctx context.Context, s *scene, r *suite.Report) error {
 	const services = 20
 	paced, err := s.surge(ctx, services)
 	r.Note("paced", paced)
-	if err != nil {
+	if err == nil && paced.marked == 0 {
+		return errors.New("no pod was marked, although the quota is short")
+	}
+	if err != nil || !s.IsBenchmark {
 		return err
 	}
 	alone, err := s.surgeAlone(ctx, services)
 	r.Note("alone", alone)
 	simulated, simulationErr := simulatedPulls(ctx, services)
 	r.Note("simulated_pulls", simulated)
-	switch err = errors.Join(err, simulationErr); {
-	case err != nil:
+	if err := errors.Join(err, simulationErr); err != nil {
 		return err
-	case 10*paced.pulls > 6*alone.pulls || 2*paced.meanWait > alone.meanWait || 10*paced.nodes > 11*alone.nodes:
-		return fmt.Errorf("with Pace %s and without %s, want at most 0.6 of the pulls and half the wait, on at most a tenth more nodes", paced, alone)
-	case !isWithinAThird(simulated, alone.pulls):
-		return fmt.Errorf("the simulator has %d pulls without Pace, want %d within a third", simulated, alone.pulls)
+	}
+	if 10*paced.pulls > 6*alone.pulls || 2*paced.meanWait > alone.meanWait || 10*paced.nodes > 11*alone.nodes {
+		r.Miss(fmt.Errorf("with Pace %s and without %s, want at most 0.6 of the pulls and half the wait, on at most a tenth more nodes", paced, alone))
+	}
+	if !isWithinAThird(simulated, alone.pulls) {
+		r.Miss(fmt.Errorf("the simulator has %d pulls without Pace, want %d within a third", simulated, alone.pulls))
 	}
 	return nil
 }
@@ -246,8 +251,10 @@ func surgeIgnored(ctx context.Context, s *scene, r *suite.Report) error {
 		return err
 	case alone.throttled > 0:
 		return fmt.Errorf("without Pace %s, want a quota that suffices", alone)
-	case paced.throttled > 0 || paced.meanWait > allowed:
-		return fmt.Errorf("with Pace %s and without %s, want no 429 and a wait of at most %s", paced, alone, allowed)
+	case paced.throttled > 0:
+		return fmt.Errorf("with Pace %s, want no 429", paced)
+	case paced.meanWait > allowed:
+		r.Miss(fmt.Errorf("with Pace %s and without %s, want a wait of at most %s", paced, alone, allowed))
 	}
 	return nil
 }

@@ -54,16 +54,13 @@ func scaleUpInOutage(ctx context.Context, s *stage.Stage, r *suite.Report) error
 		}
 	}
 	began := time.Now()
-	// Waiting beyond the bound shows by how much it is missed.
-	limited, cancel := context.WithTimeout(ctx, 2*scaledWithin)
-	defer cancel()
-	if err := s.Await(limited, apps...); err != nil {
+	if err := s.Await(ctx, apps...); err != nil {
 		return err
 	}
 	took := since(began)
 	r.Note("took", took)
 	if took > scaledWithin {
-		return fmt.Errorf("the scale-up took %s, want at most %s", took, scaledWithin)
+		r.Miss(fmt.Errorf("the scale-up took %s, want at most %s", took, scaledWithin))
 	}
 	return checkStuck(ctx, control, r, apps)
 }

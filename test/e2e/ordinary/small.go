@@ -72,7 +72,7 @@ func rollOutSmallServices(ctx context.Context, s *stage.Stage, r *suite.Report) 
 		err = fmt.Errorf("the services run on %v nodes, want %d each", spread, smallReplicas)
 	}
 	if took > tookAlone {
-		err = errors.Join(err, fmt.Errorf("the rollout took %s, and %s without Pace", took, tookAlone))
+		r.Miss(fmt.Errorf("the rollout took %s, and %s without Pace", took, tookAlone))
 	}
 	return errors.Join(err, s.CheckNoneRefused())
 }

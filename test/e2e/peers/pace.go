@@ -53,9 +53,9 @@ func onePull(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	r.Note("one_pull", firstNode.Round(time.Second))
 	r.Note("all_nodes", allNodes.Round(time.Second))
 	if allNodes > firstNode*3/2 {
-		err = fmt.Errorf("all nodes had their images after %s, want one and a half times the %s of one pull at most", allNodes, firstNode)
+		r.Miss(fmt.Errorf("all nodes had their images after %s, want one and a half times the %s of one pull at most", allNodes, firstNode))
 	}
-	return errors.Join(err, checkCharged(s, newImages, nodes), s.CheckNoneRefused())
+	return errors.Join(checkCharged(s, newImages, nodes), s.CheckNoneRefused())
 }
 
 // lostPulls is what two images need on every node. The registry allows two less in a window. The

@@ -141,7 +141,7 @@ func drainAll(ctx context.Context, s *stage.Stage, report *suite.Report) error {
 		with, without, least := down[held][service].down, down[unheld][service].down, down[calm][service].down
 		report.Note(service.name+"_down", fmt.Sprintf("%s (ample quota %s, defaults %s)", seconds(with), seconds(least), seconds(without)))
 		if with > least+DownMargin {
-			err = errors.Join(err, fmt.Errorf("%s was down for %s, want at most %s more than the %s with an ample quota", service, seconds(with), DownMargin, seconds(least)))
+			report.Miss(fmt.Errorf("%s was down for %s, want at most %s more than the %s with an ample quota", service, seconds(with), DownMargin, seconds(least)))
 		}
 	}
 	if denialsIn(s.Name, output) == 0 || denialsIn(ample.Name, output)+denialsIn(defaults.Name, output) > 0 {

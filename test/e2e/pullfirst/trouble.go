@@ -84,6 +84,7 @@ func compareWith(begin trouble) stage.Play {
 			return err
 		}
 		result := compared{calm: calm}
+		troubleEnds := time.Now().Add(troubleLasts)
 		var group errgroup.Group
 		for r, measured := range map[*release]*outcomes{paced: &result.paced, alone: &result.alone} {
 			group.Go(func() (err error) {
@@ -97,8 +98,23 @@ func compareWith(begin trouble) stage.Play {
 		}
 		fmt.Print(result.table(s.Name))
 		report.Note("429_without_pace", control.Throttled(time.Time{}))
-		return errors.Join(result.check(), pulledOnce(ctx, paced), paced.awaitClean(ctx))
+		report.Miss(result.checkTimes())
+		return errors.Join(result.paced.checkKept(troubleEnds.Sub(paced.began)), pulledOnce(ctx, paced), paced.awaitClean(ctx))
 	}
+}
+
+// checkKept returns an error if a service lost a pod while the trouble lasted, or ever ran more pods than it should.
+func (all outcomes) checkKept(lasted time.Duration) error {
+	var errs []error
+	for s, o := range all {
+		if o.firstDeletion < lasted {
+			errs = append(errs, fmt.Errorf("%s lost a pod after %s, but no node could pull for %s", s, seconds(o.firstDeletion), seconds(lasted)))
+		}
+		if o.mostReady > s.pods {
+			errs = append(errs, fmt.Errorf("%s had %d Ready pods at once, want at most %d", s, o.mostReady, s.pods))
+		}
+	}
+	return errors.Join(errs...)
 }
 
 // measureCalm measures the rollout without trouble.
@@ -121,7 +137,7 @@ func measureCalm(ctx context.Context, s *stage.Stage) (outcomes, error) {
 // compared is the same rollout without trouble, in trouble without Pace, and in trouble with Pace.
 type compared struct{ calm, alone, paced outcomes }
 
-func (c compared) check() error {
+func (c compared) checkTimes() error {
 	var errs []error
 	for _, s := range allServices() {
 		calm, alone, paced := c.calm[s], c.alone[s], c.paced[s]
@@ -133,9 +149,6 @@ func (c compared) check() error {
 		}
 		if paced.done > alone.done+doneMargin {
 			errs = append(errs, fmt.Errorf("%s was done after %s, want at most %s more than the %s without Pace", s, seconds(paced.done), doneMargin, seconds(alone.done)))
-		}
-		if paced.mostReady > s.pods {
-			errs = append(errs, fmt.Errorf("%s had %d Ready pods at once, want at most %d", s, paced.mostReady, s.pods))
 		}
 	}
 	return errors.Join(errs...)

@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/pullpace/pace/test/distribution"
@@ -27,15 +26,11 @@ const (
 // Plans returns the suite.
 func Plans() []stage.Plan {
 	const patience = 12 * time.Minute
-	const countsThrottling = "it counts 429s, which depend on how evenly the nodes send their requests"
-	setup := stage.Setup{Machines: nodes, DiscoversRegistries: true}
-	return slices.Concat(
-		setup.Exclusive("throttled", countsThrottling, stage.Case{Name: "throttled", Run: throttled, Patience: patience}),
-		setup.Exclusive("own-registry", countsThrottling, stage.Case{Name: "own-registry", Run: ownRegistry, Patience: patience}),
-		setup.Alone("it compares the times of releases on all nodes",
-			stage.Case{Name: "outage", Run: outage, Patience: patience},
-			stage.Case{Name: "narrow-link", Run: narrowLink, Patience: patience},
-		),
+	return stage.Setup{Machines: nodes, DiscoversRegistries: true}.Alone("Pace discovers its registry, and it uses all nodes",
+		stage.Case{Name: "throttled", Run: throttled, Patience: patience}.OnlyMeasured(),
+		stage.Case{Name: "own-registry", Run: ownRegistry, Patience: patience}.Measured(),
+		stage.Case{Name: "outage", Run: outage, Patience: patience}.Measured(),
+		stage.Case{Name: "narrow-link", Run: narrowLink, Patience: patience}.Measured(),
 	)
 }
 
@@ -46,7 +41,7 @@ func throttled(ctx context.Context, lab *stage.Lab, r *suite.Report) error {
 
 // compareThrottled measures releases under a rate limit. Pace learns the limit in the first release, and knows it in the
 // second. Kubernetes alone learns nothing, so one release without Pace is the baseline for both. around runs the
-// releases with Pace.
+// releases with Pace. A test only has both of these end.
 func compareThrottled(ctx context.Context, lab *stage.Lab, r *suite.Report, around func(s *scene, releases func() error) error) error {
 	var alone, first, second result
 	firstRelease := func(s *scene, key string) (result, error) {
@@ -64,15 +59,17 @@ func compareThrottled(ctx context.Context, lab *stage.Lab, r *suite.Report, arou
 		}
 		return s.release(ctx, key, smallLayer)
 	}
-	err := withoutPace(ctx, lab, r, func(s *scene) (err error) {
-		alone, err = firstRelease(s, "alone")
-		return err
-	})
-	if err != nil {
-		return err
-	}
-	if alone.Throttled == 0 {
-		return errors.New("the registry throttled no pull without Pace, so there is nothing to compare")
+	if lab.IsBenchmark {
+		err := withoutPace(ctx, lab, r, func(s *scene) (err error) {
+			alone, err = firstRelease(s, "alone")
+			return err
+		})
+		if err != nil {
+			return err
+		}
+		if alone.Throttled == 0 {
+			return errors.New("the registry throttled no pull without Pace, so there is nothing to compare")
+		}
 	}
 	releases := func(s *scene) (err error) {
 		if first, err = firstRelease(s, "first"); err != nil {
@@ -82,17 +79,18 @@ func compareThrottled(ctx context.Context, lab *stage.Lab, r *suite.Report, arou
 		if err := stage.Pass(ctx, distribution.Refill); err != nil {
 			return err
 		}
-		if second, err = s.release(ctx, "second", smallLayer); err != nil {
+		if second, err = s.release(ctx, "second", smallLayer); err != nil || !lab.IsBenchmark {
 			return err
 		}
-		return errors.Join(
+		r.Miss(errors.Join(
 			// Time is lost in the back-off after a 429, so those are bounded. Pulls are not: the proxy serves another every 3 s,
 			// and Pace uses them to spread pods. That makes 14 in 27 s, and 24 in 57 s on a busy machine.
 			checkFraction("the duration of the first release", first.last, alone.last, 1, 1),
 			checkFraction("the duration of the second release", second.last, alone.last, 1, 1),
 			checkFraction("the number of 429s in the first release", first.Throttled, alone.Throttled, 1, 2),
 			checkFraction("the number of 429s in the second release", second.Throttled, alone.Throttled, 1, 10),
-		)
+		))
+		return nil
 	}
 	return withPace(ctx, lab, r, func(s *scene) error {
 		return around(s, func() error { return releases(s) })
@@ -126,10 +124,10 @@ func outage(ctx context.Context, lab *stage.Lab, r *suite.Report) error {
 		return err
 	}
 	return withPace(ctx, lab, r, func(s *scene) error {
-		// Waiting beyond the bound shows by how much it is missed.
+		// The registry stays down, so without help the scale-up would not end in any time.
 		paced, err := scaleUp(s, "paced", 3*scaledWithin)
 		if err == nil && paced.last > scaledWithin {
-			return fmt.Errorf("the scale-up took %s, want at most %s", paced.last, scaledWithin)
+			r.Miss(fmt.Errorf("the scale-up took %s, want at most %s", paced.last, scaledWithin))
 		}
 		return err
 	})
@@ -139,7 +137,7 @@ func outage(ctx context.Context, lab *stage.Lab, r *suite.Report) error {
 //
 // A rolling update starts half of the pods at once, before any stall can be seen, so the first release with Pace gains less than
 // the second. There a sound spread needs 16 to 20 of the 32 pulls. The expected wait is near the price of packing further, so Pace
-// does that only in some runs.
+// does that only in some runs. A test only has the first release end.
 func narrowLink(ctx context.Context, lab *stage.Lab, r *suite.Report) error {
 	const layer, megabitsPerSecond = 8 << 20, 15
 	firstRelease := func(s *scene, key string) (result, error) {
@@ -150,6 +148,12 @@ func narrowLink(ctx context.Context, lab *stage.Lab, r *suite.Report) error {
 			return result{}, err
 		}
 		return s.release(ctx, key, layer)
+	}
+	if !lab.IsBenchmark {
+		return withPace(ctx, lab, r, func(s *scene) error {
+			_, err := firstRelease(s, "first")
+			return err
+		})
 	}
 	var alone result
 	err := withoutPace(ctx, lab, r, func(s *scene) (err error) {
@@ -168,12 +172,13 @@ func narrowLink(ctx context.Context, lab *stage.Lab, r *suite.Report) error {
 		if err != nil {
 			return err
 		}
-		return errors.Join(
+		r.Miss(errors.Join(
 			checkFraction("the mean duration of a rollout in the first release", first.mean, alone.mean, 1, 1),
 			checkFraction("the duration of the second release", second.last, alone.last, 1, 1),
 			// A sound spread needs 16 to 20 of the 32 pulls. How much time that saves depends on the machine.
 			checkFraction("the number of pulls in the second release", second.Pulls, alone.Pulls, 20, 32),
-		)
+		))
+		return nil
 	})
 }
 

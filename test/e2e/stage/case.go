@@ -20,6 +20,8 @@ type Case struct {
 	Lacks    string
 	// IsNightly leaves the case out of make test.
 	IsNightly bool
+	// IsMeasured is set if make bench runs the case, and IsOnlyMeasured if no test does.
+	IsMeasured, IsOnlyMeasured bool
 	// Commit is an earlier commit of Pace that is built before any case starts.
 	Commit string
 }
@@ -51,6 +53,19 @@ func (c Case) Within(limit time.Duration) Case {
 func (c Case) Nightly() Case {
 	c.IsNightly = true
 	return c
+}
+
+// Measured marks a case that compares times, or ratios of single runs, and reports them with [suite.Report.Miss]. As a test, it fails
+// only for the error that it returns. As a benchmark, it has the machine to itself, and also fails for a missed bound.
+func (c Case) Measured() Case {
+	c.IsMeasured = true
+	return c
+}
+
+// OnlyMeasured marks a benchmark that checks nothing else, or nothing that another case does not.
+func (c Case) OnlyMeasured() Case {
+	c.IsOnlyMeasured = true
+	return c.Measured()
 }
 
 // ReplayCase lets another process repeat all decisions of the controller. It belongs in [Plan.Last].

@@ -48,6 +48,8 @@ type Lab struct {
 	FakeKubelets *puller.Agent
 	// Case is the name of the case that the lab is for.
 	Case string
+	// IsBenchmark is set if missed bounds fail the case. Otherwise, it may leave out control runs and repetitions.
+	IsBenchmark bool
 
 	// machines are the nodes with which the cluster started.
 	machines []*cluster.Node

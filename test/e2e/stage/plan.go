@@ -49,8 +49,8 @@ type Setup struct {
 	Flags []string
 	// Installed, if set, changes the installation before the first case.
 	Installed func(ctx context.Context, l *Lab) error
-	// Measures is set if cases calibrate the simulator. All programs then have their default settings and priorities.
-	Measures bool
+	// Calibrates is set if benchmarks calibrate the simulator. All programs then have their default settings and priorities.
+	Calibrates bool
 }
 
 // A Plan is one cluster, and the cases that run on it. Its other fields are those of [suite.Group].
@@ -115,7 +115,7 @@ func (s Setup) Open(ctx context.Context, o ground.Options) (*Lab, error) {
 	o.Helm = s.Helm
 	o.Peers = s.Peers
 	o.ControllerManagerArgs = s.ControllerManagerArgs
-	o.Frugal = !s.Measures
+	o.Frugal = !s.Calibrates
 	l, err := Open(ctx, o)
 	if err != nil {
 		return nil, err
@@ -172,7 +172,7 @@ func (s Setup) install(ctx context.Context, l *Lab) error {
 	if err := l.Install(ctx, flags...); err != nil {
 		return fmt.Errorf("%w\n%s", err, l.Kubectl(ctx, "describe", "pods", "-n", v1alpha1.Namespace))
 	}
-	if !s.Measures {
+	if !s.Calibrates {
 		l.FavourControllers(ctx)
 	}
 	return nil

@@ -17,6 +17,8 @@ type Case struct {
 	Lacks string
 	// Patience is the time limit of the case. 0 means that of the suite.
 	Patience time.Duration
+	// ToleratesMisses is set if a benchmark judges the measurements of the case. See [Report.Miss].
+	ToleratesMisses bool
 	// Run returns an error if the case failed. Its context ends at the time limit, and when the
 	// suite is interrupted.
 	Run func(ctx context.Context, r *Report) error
@@ -43,6 +45,11 @@ func (c Case) run(ctx context.Context, usualPatience time.Duration) Result {
 	r.Err = within(ctx, "the case", cmp.Or(c.Patience, usualPatience), func(ctx context.Context) error { return c.Run(ctx, &report) })
 	r.Took = time.Since(began)
 	r.Notes = report.String()
+	if c.ToleratesMisses {
+		r.Tolerated = report.misses()
+	} else {
+		r.Err = errors.Join(r.Err, report.misses())
+	}
 	if ctx.Err() != nil {
 		return r // its group is about to be closed
 	}

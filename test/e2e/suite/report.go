@@ -10,8 +10,23 @@ import (
 
 // A Report collects the figures of a case. It is safe for concurrent use. The zero value is empty.
 type Report struct {
-	mu    sync.Mutex
-	notes []string
+	mu     sync.Mutex
+	notes  []string
+	missed error
+}
+
+// Miss records that a measurement, such as a time or a ratio of two runs, is outside its bound. The case goes on, and fails in the end
+// unless it has [Case.ToleratesMisses]. A nil error records nothing.
+func (r *Report) Miss(err error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.missed = errors.Join(r.missed, err)
+}
+
+func (r *Report) misses() error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.missed
 }
 
 // Note adds key=value to the result line of the case.
@@ -37,11 +52,13 @@ type Result struct {
 	Took    time.Duration
 	Notes   string
 	Alone   string // see [Group.Alone]
+	// Tolerated has the missed bounds that did not fail the case.
+	Tolerated error
 	// Evidence helps to understand a failure.
 	Evidence string
 }
 
-// String returns one line, and for a failure also the errors and the evidence.
+// String returns one line, followed by any missed bounds, and for a failure by the errors and the evidence.
 func (r Result) String() string {
 	verdict := "ok"
 	switch {
@@ -53,6 +70,9 @@ func (r Result) String() string {
 		verdict = "FAILED"
 	}
 	line := strings.TrimRight(fmt.Sprintf("%-8s %-36s %6.1fs  %s", verdict, r.Case, r.Took.Seconds(), r.Notes), " ")
+	if r.Tolerated != nil {
+		line += "\n" + indent("only a benchmark would fail for this:\n"+r.Tolerated.Error())
+	}
 	if r.Err == nil {
 		return line
 	}

@@ -40,6 +40,34 @@ func (s *starts) takes(name string, seconds int) Case {
 	}}
 }
 
+func TestAMissedBoundFailsACaseUnlessItIsTolerated(t *testing.T) {
+	t.Parallel()
+	slow := errors.New("it took 16 s")
+	broken := errors.New("a pod was lost")
+	for name, tc := range map[string]struct {
+		tolerates        bool
+		missed, returned error
+		wantErr          error
+	}{
+		"within its bounds":    {},
+		"missed":               {missed: slow, wantErr: slow},
+		"tolerated":            {tolerates: true, missed: slow},
+		"tolerated and broken": {tolerates: true, missed: slow, returned: broken, wantErr: broken},
+	} {
+		c := Case{Name: name, ToleratesMisses: tc.tolerates, Run: func(_ context.Context, r *Report) error {
+			r.Miss(tc.missed)
+			return tc.returned
+		}}
+		result := c.run(t.Context(), time.Minute)
+		if !errors.Is(result.Err, tc.wantErr) {
+			t.Errorf("%s: the error is %v, want %v", name, result.Err, tc.wantErr)
+		}
+		if shown := strings.Contains(result.String(), slow.Error()); shown != (tc.missed != nil) {
+			t.Errorf("%s: the result is shown as\n%s", name, result)
+		}
+	}
+}
+
 func TestRunCountsWhatBecameOfCases(t *testing.T) {
 	t.Parallel()
 	pass := Case{Name: "pass", Run: func(context.Context, *Report) error { return nil }}

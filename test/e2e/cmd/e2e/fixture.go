@@ -52,6 +52,7 @@ func (f *fixture) isShared() bool { return f.plan.cluster.Alone == "" || len(f.p
 func (f *fixture) bind(c stage.Case) suite.Case {
 	bound := suite.Case{
 		Name: f.plan.nameOf(c), Lacks: c.Lacks, Patience: c.Patience,
+		ToleratesMisses: c.IsMeasured && !f.plan.isBenchmark,
 		Run: func(ctx context.Context, r *suite.Report) error {
 			err := c.Run(ctx, f.labs[c.Name], r)
 			if c.Name == f.settings.failCase {
@@ -85,6 +86,7 @@ func (f *fixture) open(ctx context.Context) (err error) {
 		f.cancel()
 		return fmt.Errorf("%w\nlogs are kept in %s", err, f.logs)
 	}
+	f.lab.IsBenchmark = f.plan.isBenchmark
 	f.labs = map[string]*stage.Lab{}
 	for _, c := range slices.Concat(f.plan.cluster.Cases, f.plan.cluster.Last) {
 		f.labs[c.Name] = f.lab.ForCase(c.Name)

@@ -92,6 +92,9 @@ func parse(args []string) (settings, error) {
 	if !slices.Contains(suiteNames(), s.suite) {
 		return s, fmt.Errorf("there is no suite %q: want one of %s", s.suite, strings.Join(suiteNames(), ", "))
 	}
+	if s.record && s.suite == benchmarks {
+		return s, errors.New("-record is for tests: benchmarks run one at a time, so their order does not matter")
+	}
 	s.seed = cmp.Or(s.seed, 1+rand.Uint64N(1_000_000))
 	var err error
 	s.cases, err = regexp.Compile(*names)

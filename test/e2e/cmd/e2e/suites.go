@@ -21,10 +21,11 @@ import (
 	"github.com/pullpace/pace/test/e2e/stage"
 )
 
-// Two names select from several suites: all cases, and those that are not nightly.
+// Three names select from several suites: all tests, those that are not nightly, and the cases that measure.
 const (
-	allSuites = "all"
-	promises  = "promises"
+	allSuites  = "all"
+	promises   = "promises"
+	benchmarks = "benchmarks"
 )
 
 type namedSuite struct {
@@ -57,7 +58,7 @@ func suites() []namedSuite {
 }
 
 func suiteNames() []string {
-	names := []string{allSuites, promises}
+	names := []string{allSuites, promises, benchmarks}
 	for _, s := range suites() {
 		names = append(names, s.name)
 	}
@@ -66,10 +67,14 @@ func suiteNames() []string {
 
 // has reports whether the value of -suite selects a case of this suite.
 func (s namedSuite) has(selection string, c stage.Case) bool {
-	switch selection {
-	case allSuites:
+	switch {
+	case selection == benchmarks:
+		return c.IsMeasured
+	case c.IsOnlyMeasured:
+		return false
+	case selection == allSuites:
 		return !s.onlyByName
-	case promises:
+	case selection == promises:
 		return !s.onlyByName && !s.isNightly && !c.IsNightly
 	}
 	return s.name == selection
@@ -77,8 +82,19 @@ func (s namedSuite) has(selection string, c stage.Case) bool {
 
 // A plan is one cluster of a suite.
 type plan struct {
-	suite   string
-	cluster stage.Plan
+	suite       string
+	cluster     stage.Plan
+	isBenchmark bool
+}
+
+func newPlan(suite string, cluster stage.Plan, isBenchmark bool) plan {
+	if isBenchmark {
+		cluster.Alone = "it is a benchmark"
+		cluster.Exclusive = true
+	} else {
+		cluster.Setup.Calibrates = false // beside other clusters, Pace needs its higher priority
+	}
+	return plan{suite: suite, cluster: cluster, isBenchmark: isBenchmark}
 }
 
 func (p plan) nameOf(c stage.Case) string { return p.suite + "/" + c.Name }
@@ -88,7 +104,7 @@ func selectPlans(selection string, names *regexp.Regexp) []plan {
 	var plans []plan
 	for _, s := range suites() {
 		for _, whole := range s.plans() {
-			p := plan{suite: s.name, cluster: whole}
+			p := newPlan(s.name, whole, selection == benchmarks)
 			isLeftOut := func(c stage.Case) bool {
 				matches := names.MatchString(c.Name) || names.MatchString(p.nameOf(c))
 				return !matches || !s.has(selection, c)

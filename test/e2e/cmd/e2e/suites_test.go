@@ -66,10 +66,43 @@ func TestCasesAreSelectedWithOrWithoutTheirSuite(t *testing.T) {
 		{suite: promises, names: "^uninstall$", want: "main/uninstall"},
 		{suite: "fidelity", names: "^paced$", want: "fidelity/paced"},
 		{suite: allSuites, names: "^record-stored/"},
+		{suite: allSuites, names: "^narrow-link$", want: "silent/narrow-link"},
+		{suite: "fidelity", names: "^narrow-link$"},
+		{suite: benchmarks, names: "^narrow-link$", want: "silent/narrow-link fidelity/narrow-link"},
+		{suite: benchmarks, names: "^uninstall$"},
 	} {
 		if got := strings.Join(selected(tc.suite, tc.names), " "); got != tc.want {
 			t.Errorf("-suite %s -run %s selects %q, want %q", tc.suite, tc.names, got, tc.want)
 		}
+	}
+}
+
+// A bound that a test tolerates must be able to fail somewhere.
+func TestABenchmarkJudgesEachCaseThatToleratesMisses(t *testing.T) {
+	t.Parallel()
+	judged := map[string]bool{}
+	for _, p := range selectPlans(benchmarks, regexp.MustCompile("")) {
+		group := (&fixture{plan: p}).group()
+		if !group.Exclusive || group.Alone == "" {
+			t.Errorf("the benchmarks of %s share the machine", group.Name)
+		}
+		for _, c := range group.Cases {
+			judged[c.Name] = !c.ToleratesMisses
+		}
+	}
+	tolerant := 0
+	for _, p := range selectPlans(allSuites, regexp.MustCompile("")) {
+		for _, c := range (&fixture{plan: p}).group().Cases {
+			if c.ToleratesMisses != judged[c.Name] {
+				t.Errorf("%s tolerates misses as a test: %t, and is judged as a benchmark: %t", c.Name, c.ToleratesMisses, judged[c.Name])
+			}
+			if c.ToleratesMisses {
+				tolerant++
+			}
+		}
+	}
+	if tolerant == 0 {
+		t.Error("no test tolerates misses")
 	}
 }
 
