@@ -189,6 +189,7 @@ func (w *Webhook) deletionOf(ctx context.Context, rules *ruleset.Rules, user str
 	if !workload.Is[workload.Rolling](owner.Kind) {
 		return d
 	}
+	d.OthersMarked = w.rollouts.marksOthers(owner, pod.UID)
 	live, cancel := context.WithTimeout(ctx, workloadWithin)
 	defer cancel()
 	key := client.ObjectKey{Namespace: owner.Namespace, Name: owner.Name}

@@ -142,6 +142,46 @@ func TestADeniedDeletionSaysWhatWaitsUntilWhenAndHowToOverrideIt(t *testing.T) {
 	}
 }
 
+// The Deployment goes from 3 replicas to 1 while its rollout fails. If the webhook let the third pod go, and the controller released the
+// other two as the surplus, none would be left.
+func TestBesideMarkedPodsOnlyTheControllerChoosesTheSurplusOfAScaleDown(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		mark        *v1alpha1.DeletionMark
+		wantAllowed bool
+	}{
+		"no pod is marked":          {wantAllowed: true},
+		"the others are kept":       {mark: &v1alpha1.DeletionMark{State: v1alpha1.DeletionFailing}},
+		"the others are released":   {mark: &v1alpha1.DeletionMark{State: v1alpha1.DeletionReleased, Reason: string(pullfirst.ScaledDown)}},
+		"marked through the status": {mark: &v1alpha1.DeletionMark{State: v1alpha1.DeletionFailing, ViaStatus: true}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			web, old := shop.Replacing(shop.Surge(0))
+			web.Spec.Replicas = new(int32(1))
+			old.Spec.Replicas = new(int32(1))
+			old.Status = appsv1.ReplicaSetStatus{Replicas: 3, ReadyReplicas: 3}
+			third := shop.OutdatedPod(old, 2, "a")
+			d := makeDeleting(t, interceptor.Funcs{}, web, old, third)
+			d.registry = pullfirst.ImageMissing
+			for i := 0; i < 2 && tc.mark != nil; i++ {
+				other := shop.OutdatedPod(old, i, "a")
+				mark := *tc.mark
+				mark.Revision = inspect.Digest(&web.Spec.Template)
+				mark.Since = shop.Start
+				other.Annotations = map[string]string{v1alpha1.AnnotationDeletion: mark.String()}
+				if mark.State != v1alpha1.DeletionReleased {
+					gate.Keep(other, mark, shop.Start, "")
+				}
+				d.webhook.rollouts.seePod(shop.Start, other, false)
+			}
+			if allowed := d.ask(replicaSetController, third).Allowed; allowed != tc.wantAllowed || gate.Kept(d.stored(third)) == allowed {
+				t.Errorf("allowed %t and kept %t, want allowed %t", allowed, gate.Kept(d.stored(third)), tc.wantAllowed)
+			}
+		})
+	}
+}
+
 func TestASlowAPIServerEndsNoHold(t *testing.T) {
 	t.Parallel()
 	web, old := shop.Replacing(shop.Recreate)

@@ -26,7 +26,7 @@ const replacedWithin = time.Minute
 // heldRollouts is what admission knows of the deletions in each rollout. It is safe for concurrent use.
 type heldRollouts struct {
 	mu       sync.Mutex
-	marked   inspect.Index[workload.Owner, types.UID, bool]
+	marked   inspect.Index[workload.Owner, types.UID, bool] // true if the pod's replacement gets a gate
 	kept     inspect.Index[rollout, types.UID, bool]
 	rollouts map[types.UID]rollout        // of the marked pods
 	goneAt   map[workload.Owner]time.Time // when a marked pod was last deleted, or lost its mark
@@ -73,7 +73,7 @@ func (h *heldRollouts) seePod(now time.Time, pod *corev1.Pod, gone bool) {
 		h.noteGone(now, next.owner)
 	} else {
 		h.rollouts[pod.UID] = next
-		h.marked.Note(next.owner, pod.UID, true, !mark.ViaStatus)
+		h.marked.Note(next.owner, pod.UID, !mark.ViaStatus, true)
 		h.kept.Note(next, pod.UID, true, gate.Kept(pod))
 	}
 	if mark.ViaStatus { // its replacement gets no gate
@@ -128,8 +128,25 @@ func (h *heldRollouts) holds(next ruleset.Replacement) bool {
 func (h *heldRollouts) heldLately(now time.Time, owner workload.Owner) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
+	for _, isGated := range h.marked[owner] {
+		if isGated {
+			return true
+		}
+	}
 	goneAt, gone := h.goneAt[owner]
-	return len(h.marked[owner]) > 0 || gone && now.Sub(goneAt) < replacedWithin
+	return gone && now.Sub(goneAt) < replacedWithin
+}
+
+// marksOthers reports whether a workload has a marked pod other than this one.
+func (h *heldRollouts) marksOthers(owner workload.Owner, pod types.UID) bool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	for id := range h.marked[owner] {
+		if id != pod {
+			return true
+		}
+	}
+	return false
 }
 
 // covers reports whether the quota covers a replacement. beat is when the controller last completed a turn.

@@ -25,6 +25,8 @@ type Deletion struct {
 	// pod right after it has read the change, so a cache may not have that yet.
 	Workload client.Object
 	Sets     []appsv1.ReplicaSet
+	// OthersMarked is [workload.Deleted.OthersMarked].
+	OthersMarked bool
 }
 
 // Replacement is the pod that a rollout starts in place of one that it deletes.
@@ -71,7 +73,9 @@ func (r *Rules) ReplacementOf(d Deletion) (Replacement, bool) {
 	next.FitsNode = inspect.FitsNode(next.Spec, d.Node)
 	w, _ := workload.As[workload.Rolling](d.Workload) // only such a workload has a next pod
 	var replaces bool
-	next.Together, replaces = w.Replaces(workload.Deleted{Pod: d.Pod, Node: d.Node, Sets: d.Sets, Next: next.Spec, FitsNode: next.FitsNode})
+	next.Together, replaces = w.Replaces(workload.Deleted{
+		Pod: d.Pod, Node: d.Node, Sets: d.Sets, OthersMarked: d.OthersMarked, Next: next.Spec, FitsNode: next.FitsNode,
+	})
 	return next, replaces
 }
 

@@ -53,22 +53,22 @@ func (d deployment) Counts() Counts {
 }
 
 func (d deployment) Replaces(old Deleted) (together int, replaces bool) {
-	together = replacedAtOnce(d.object, old.Pod, old.Sets)
+	together = replacedAtOnce(d.object, old)
 	return together, together > 0
 }
 
 // replacedAtOnce returns how many pods a Deployment deletes together with this one. It is 0 if none of them is replaced, as in a
 // scale-down. If only some are, all are held, and the controller releases the surplus.
-func replacedAtOnce(d *appsv1.Deployment, pod *corev1.Pod, sets []appsv1.ReplicaSet) int {
+func replacedAtOnce(d *appsv1.Deployment, old Deleted) int {
 	wanted := int(ptr.Deref(d.Spec.Replicas, 1))
 	surplus, staying := 0, 0
-	for i := range sets {
-		set := &sets[i]
+	for i := range old.Sets {
+		set := &old.Sets[i]
 		if !metav1.IsControlledBy(set, d) {
 			continue
 		}
 		staying += int(min(set.Status.ReadyReplicas, ptr.Deref(set.Spec.Replicas, 1)))
-		if metav1.IsControlledBy(pod, set) && set.DeletionTimestamp == nil && !SameTemplate(d, &set.Spec.Template) {
+		if metav1.IsControlledBy(old.Pod, set) && set.DeletionTimestamp == nil && !SameTemplate(d, &set.Spec.Template) {
 			// Its status may still count a pod that is gone, or lack one that is there.
 			surplus = max(int(set.Status.Replicas-ptr.Deref(set.Spec.Replicas, 1)), 1)
 			if Recreates(d) && ptr.Deref(set.Spec.Replicas, 1) > 0 {
@@ -77,7 +77,9 @@ func replacedAtOnce(d *appsv1.Deployment, pod *corev1.Pod, sets []appsv1.Replica
 		}
 	}
 	// A rolling update of 5 replicas whose ReplicaSets go from 7 Ready pods to 5 is being scaled down. Recreate deletes all pods in any case.
-	if wanted == 0 || !Recreates(d) && staying >= wanted {
+	scalesDown := !Recreates(d) && staying >= wanted
+	// Beside marked pods, the controller alone chooses the surplus. From 3 replicas to 1, it may just have released 2 other pods.
+	if wanted == 0 || scalesDown && !old.OthersMarked {
 		return 0
 	}
 	return surplus

@@ -92,6 +92,8 @@ type Deleted struct {
 	Node *corev1.Node
 	// Sets are the ReplicaSets of a Deployment.
 	Sets []appsv1.ReplicaSet
+	// OthersMarked says that the deletion of another pod of the workload is held, or was released and is still to come.
+	OthersMarked bool
 	// Next is the spec of the workload's next pod, and FitsNode says that this may run on Node.
 	Next     *corev1.PodSpec
 	FitsNode bool
