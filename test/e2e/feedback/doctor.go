@@ -153,12 +153,13 @@ func checkEachAlone(ctx context.Context, s *scene, list []plantedFault) (err err
 	return err
 }
 
-// checkNobodyElseAsked returns an error if anybody but a node asked a registry. There is no
-// PullBudget, so only doctor could have done it.
+// checkNobodyElseAsked returns an error if anybody but a node asked a registry that has no PullBudget. Only doctor could have done it.
 func checkNobodyElseAsked(s *scene, list []plantedFault, from time.Time) error {
 	hosts := []string{s.Host.Name()}
 	for _, p := range list {
-		hosts = append(hosts, p.Host.Name())
+		if p.options.NoBudget {
+			hosts = append(hosts, p.Host.Name())
+		}
 	}
 	for _, host := range hosts {
 		asked := s.Registry.Log().Entries(registry.Filter{Host: host, NotBefore: from, Where: func(e registry.Entry) bool {

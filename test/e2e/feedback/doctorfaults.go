@@ -42,6 +42,8 @@ func faults() []fault {
 	login.Login, login.Strict = true, true
 	lenient := login
 	lenient.Strict = false
+	// Unless a host is known to have its own quota, doctor takes it for a cache that quotes Docker Hub's 429 for anonymous pulls.
+	lenient.NoBudget = false
 	return []fault{
 		{"pull-limit", plain, doctor.CheckThrottled, "Throttled", "pull", refusing(registry.HubDenial(), registry.ManifestGET)},
 		{"request-limit", plain, doctor.CheckThrottled, "Throttled", "request", refusing(registry.GHCRDenial(), registry.ManifestGET)},
