@@ -63,12 +63,13 @@ func cutPowerOfLeader(ctx context.Context, r *round, _ *rand.Rand) (string, erro
 
 func stopControlPlane(ctx context.Context, r *round, _ *rand.Rand) (string, error) {
 	c := r.lab.Cluster
-	if err := errors.Join(c.StopControllers(ctx), c.StopAPIServer(ctx)); err != nil {
+	// A scheduler that stayed would reconnect late. It exits for good if a pod of a StatefulSet was replaced in between.
+	if err := errors.Join(c.StopControllers(ctx), c.StopScheduler(ctx), c.StopAPIServer(ctx)); err != nil {
 		return "", err
 	}
 	wait(ctx, outageLasts)
 	ctx = context.WithoutCancel(ctx)
-	return outageLasts.String(), errors.Join(c.StartAPIServer(ctx), c.StartControllers(ctx))
+	return outageLasts.String(), errors.Join(c.StartAPIServer(ctx), c.StartControllers(ctx), c.StartScheduler(ctx))
 }
 
 // drainBroken drains the pods of broken releases from all nodes, and gives up before maxDrainHold ends.

@@ -43,6 +43,19 @@ func (c *Cluster) startControlPlane(ctx context.Context) error {
 	if err := c.StartControllers(ctx); err != nil {
 		return err
 	}
+	return c.StartScheduler(ctx)
+}
+
+// StopScheduler kills the scheduler.
+func (c *Cluster) StopScheduler(ctx context.Context) error {
+	return c.stopOther(ctx, kubeScheduler)
+}
+
+// StartScheduler starts the scheduler after StopScheduler.
+func (c *Cluster) StartScheduler(ctx context.Context) error {
+	if err := c.checkControl(); err != nil {
+		return err
+	}
 	scheduler := append([]string{
 		kubeScheduler, "--kubeconfig=" + c.path("admin.kubeconfig"), "--leader-elect=false",
 		"--bind-address=127.0.0.1", "--kube-api-qps=200", "--kube-api-burst=300",
