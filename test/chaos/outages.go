@@ -12,9 +12,11 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/test/e2e/stage"
 )
 
 // outageLasts exceeds the leader's lease of 15 s, the 30 s after which the webhook denies nothing, and the 50 s after which a node is not Ready.
@@ -69,7 +71,32 @@ func stopControlPlane(ctx context.Context, r *round, _ *rand.Rand) (string, erro
 	}
 	wait(ctx, outageLasts)
 	ctx = context.WithoutCancel(ctx)
-	return outageLasts.String(), errors.Join(c.StartAPIServer(ctx), c.StartControllers(ctx), c.StartScheduler(ctx))
+	if err := errors.Join(c.StartAPIServer(ctx), c.StartControllers(ctx), c.StartScheduler(ctx)); err != nil {
+		return "", err
+	}
+	return outageLasts.String(), r.awaitKubelets(ctx)
+}
+
+// awaitKubelets waits until each kubelet has started a new pod. After an outage of the API server, a kubelet may back off for more than
+// a minute before it watches pods again. Its node is Ready in that time, but no pod on it starts or ends.
+func (r *round) awaitKubelets(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, calmDown)
+	defer cancel()
+	const app = "canary"
+	s, nodes := r.stages[0], r.lab.Cluster.Nodes()
+	labels := map[string]string{"app": app}
+	for _, node := range nodes {
+		pod := &corev1.Pod{
+			ObjectMeta: metav1.ObjectMeta{Namespace: s.Name, GenerateName: app + "-", Labels: labels},
+			Spec:       template(stage.Unmetered).Spec,
+		}
+		pod.Spec.NodeName = node.Name()
+		if err := s.Client.Create(ctx, pod); err != nil {
+			return fmt.Errorf("creating a pod on %s: %w", node.Name(), err)
+		}
+	}
+	_, err := s.AwaitPods(ctx, app, "each kubelet to start a pod", func(pods []corev1.Pod) bool { return stage.Count(pods, stage.Ready) == len(nodes) })
+	return errors.Join(err, s.Client.DeleteAllOf(ctx, &corev1.Pod{}, client.InNamespace(s.Name), client.MatchingLabels(labels)))
 }
 
 // drainBroken drains the pods of broken releases from all nodes, and gives up before maxDrainHold ends.

@@ -243,6 +243,9 @@ func (r *round) judge(ctx context.Context) {
 		if n := why[""]; n > 0 {
 			r.violate(r.number, "%s: the nodes were refused %d times although nobody had gone past Pace\n%s", s.Name, n, r.lab.Evidence(ctx, s.Name))
 		}
+		if r.watch.hasFallen(s.Name) { // the Events tell whether the Deployment controller scaled the pods away
+			fmt.Println(r.lab.Evidence(ctx, s.Name))
+		}
 		r.checkFieldsRestored(ctx, s)
 		r.checkNothingHeld(ctx, s)
 	}

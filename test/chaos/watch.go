@@ -229,6 +229,18 @@ func (w *watcher) checkReady(d *appsv1.Deployment, now time.Time) string {
 	return fmt.Sprintf("deployment %s/%s has %d ready pods of %d, its strategy promises %d", d.Namespace, d.Name, ready, wanted, promised)
 }
 
+// hasFallen reports whether a Deployment of the namespace had fewer ready pods than promised.
+func (w *watcher) hasFallen(namespace string) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for key, f := range w.floors {
+		if f.reported && strings.HasPrefix(key, namespace+"/") {
+			return true
+		}
+	}
+	return false
+}
+
 // rolledOut reports whether all pods are ready and of the newest revision.
 func rolledOut(d *appsv1.Deployment) bool {
 	wanted, status := *d.Spec.Replicas, d.Status
