@@ -40,7 +40,7 @@ func (p *pair) play(ctx context.Context) (result, error) {
 			p.paced.outcome.missed = 0
 			p.twin.outcome.missed = 0
 		}
-		if err := errors.Join(p.paced.take(ctx, step), p.twin.take(ctx, step), p.measureFor(ctx, step.Wait)); err != nil {
+		if err := errors.Join(p.take(ctx, step), p.measureFor(ctx, step.Wait)); err != nil {
 			return result{}, fmt.Errorf("step %s: %w", step.Verb, err)
 		}
 	}
@@ -58,6 +58,21 @@ func (p *pair) play(ctx context.Context) (result, error) {
 		r.leftovers, err = p.awaitClean(ctx)
 	}
 	return r, err
+}
+
+// take takes a step on both sides.
+func (p *pair) take(ctx context.Context, step history.Step) error {
+	elapsed := time.Since(p.began)
+	var errs []error
+	for _, s := range []*side{p.paced, p.twin} {
+		before := s.wanted.replicas
+		errs = append(errs, s.take(ctx, step))
+		// A scale-down can end between two samples. If it comes after 90 s, a side would take 90 s or 1 s by chance.
+		if s.wanted.replicas != before {
+			s.outcome.took = elapsed
+		}
+	}
+	return errors.Join(errs...)
 }
 
 func (p *pair) start(ctx context.Context) error {
