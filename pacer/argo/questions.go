@@ -99,6 +99,12 @@ type Waiter struct {
 func (q *Questions) Pending(now time.Time) (live []Waiter, lost []workload.Step) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
+	// Each name is built once, because sorting 1,000 steps compares about 10,000 pairs in every turn.
+	type named struct {
+		waiter Waiter
+		name   string
+	}
+	waiting := make([]named, 0, len(q.byStep))
 	for step, asked := range q.byStep {
 		if now.Sub(asked.askedAt) > intake.QuestionTTL {
 			lost = append(lost, step)
@@ -106,11 +112,14 @@ func (q *Questions) Pending(now time.Time) (live []Waiter, lost []workload.Step)
 			delete(q.byStep, step)
 			continue
 		}
-		live = append(live, Waiter{step, asked.waitingSince})
+		waiting = append(waiting, named{Waiter{step, asked.waitingSince}, step.String()})
 	}
-	slices.SortFunc(live, func(a, b Waiter) int {
-		return cmp.Or(a.Since.Compare(b.Since), cmp.Compare(a.Step.String(), b.Step.String()))
+	slices.SortFunc(waiting, func(a, b named) int {
+		return cmp.Or(a.waiter.Since.Compare(b.waiter.Since), cmp.Compare(a.name, b.name))
 	})
+	for _, w := range waiting {
+		live = append(live, w.waiter)
+	}
 	slices.SortFunc(lost, func(a, b workload.Step) int { return cmp.Compare(a.String(), b.String()) })
 	return live, lost
 }
