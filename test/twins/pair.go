@@ -67,7 +67,8 @@ func (p *pair) take(ctx context.Context, step history.Step) error {
 	for _, s := range []*side{p.paced, p.twin} {
 		before := s.wanted.replicas
 		errs = append(errs, s.take(ctx, step))
-		// A scale-down can end between two samples. If it comes after 90 s, a side would take 90 s or 1 s by chance.
+		// A scale-down can end between two samples. Without this, a rollout that ends at 1 s and a scale-down at 90 s would give
+		// 90 s on the side where a sample catches the surplus pod, and 1 s on the other.
 		if s.wanted.replicas != before {
 			s.outcome.took = elapsed
 		}
