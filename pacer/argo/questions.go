@@ -112,7 +112,7 @@ func (q *Questions) Pending(now time.Time) (live []Waiter, lost []workload.Step)
 			delete(q.byStep, step)
 			continue
 		}
-		waiting = append(waiting, named{Waiter{step, asked.waitingSince}, step.String()})
+		waiting = append(waiting, named{waiter: Waiter{Step: step, Since: asked.waitingSince}, name: step.String()})
 	}
 	slices.SortFunc(waiting, func(a, b named) int {
 		return cmp.Or(a.waiter.Since.Compare(b.waiter.Since), cmp.Compare(a.name, b.name))
