@@ -45,7 +45,8 @@ func compose(ctx context.Context, mgr manager.Manager, o Options, certificate *w
 	clock := tape.NewClock()
 	metrics := metrics.New(o.Registerer)
 	certificate.Connect(c, live)
-	clients, err := readings.NewClients(c, o.Namespace, o.Version, readings.Network{Proxy: o.ProbeProxy, NoProxy: o.ProbeNoProxy, Authorities: o.ProbeAuthorities}, clock.Now)
+	network := readings.Network{Proxy: o.ProbeProxy, NoProxy: o.ProbeNoProxy, Authorities: o.ProbeAuthorities, Dialer: o.Dialer}
+	clients, err := readings.NewClients(c, o.Namespace, o.Version, network, clock.Now)
 	if err != nil {
 		return err
 	}
@@ -111,6 +112,9 @@ func compose(ctx context.Context, mgr manager.Manager, o Options, certificate *w
 	served := routes{admission: admit, prePulls: pricer, removal: removal, budgets: turn.budgets, steps: stepGate}
 	for path, handler := range served.byPath() {
 		server.Register(path, handler)
+		if o.Mux != nil {
+			o.Mux.Handle(path, handler)
+		}
 	}
 	// A replica is ready when it can answer admission, whether it leads or not: its caches are filled, its server
 	// listens, and the API server trusts its certificate.

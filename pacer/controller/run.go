@@ -166,6 +166,10 @@ type Options struct {
 	Version string
 	// Registerer takes the metrics; controller-runtime's registry.
 	Registerer prometheus.Registerer
+	// Dialer connects probes to registries, without a proxy. nil: they use the machine's network.
+	Dialer readings.Dialer
+	// Mux also gets the routes of the webhook, for an API server in the same process. A negative WebhookPort opens no port for them.
+	Mux *http.ServeMux
 }
 
 // Defaults returns the options of a replica in its own cluster.

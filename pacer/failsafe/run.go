@@ -1,12 +1,14 @@
 package failsafe
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"net/http"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
 	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -38,6 +40,8 @@ type Options struct {
 	OnlyPods bool
 	// Version is part of the user agent that the API server sees.
 	Version string
+	// Registerer takes the metrics. nil: controller-runtime's registry.
+	Registerer prometheus.Registerer
 }
 
 // Defaults returns the options for a pod in the cluster.
@@ -51,7 +55,8 @@ func Run(ctx context.Context, config *rest.Config, o Options) error {
 	config.UserAgent = "pacer-failsafe/" + o.Version
 	// In a large cluster thousands of objects must go within minutes.
 	config.QPS, config.Burst = 100, 200
-	f := &Failsafe{onlyPods: o.OnlyPods, clock: clock.RealClock{}, lease: client.ObjectKey{Namespace: o.Namespace, Name: v1alpha1.Heartbeat}, metrics: NewMetrics(metrics.Registry)}
+	registerer := cmp.Or[prometheus.Registerer](o.Registerer, metrics.Registry)
+	f := &Failsafe{onlyPods: o.OnlyPods, clock: clock.RealClock{}, lease: client.ObjectKey{Namespace: o.Namespace, Name: v1alpha1.Heartbeat}, metrics: NewMetrics(registerer)}
 	wait.UntilWithContext(ctx, func(ctx context.Context) {
 		if err := f.run(ctx, config, o); ctx.Err() == nil {
 			log.FromContext(ctx).Error(err, "connecting again")

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"slices"
 	"sync"
 	"time"
@@ -104,7 +105,16 @@ type Clients struct {
 
 // Network is how a cluster reaches registries. Proxy and NoProxy are as in HTTPS_PROXY and NO_PROXY. Authorities, as
 // PEM, are trusted besides those of the system.
-type Network struct{ Proxy, NoProxy, Authorities string }
+type Network struct {
+	Proxy, NoProxy, Authorities string
+	// Dialer replaces the machine's network and the proxy, unless it is nil.
+	Dialer Dialer
+}
+
+// A Dialer opens connections, as a [net.Dialer] does.
+type Dialer interface {
+	DialContext(ctx context.Context, network, address string) (net.Conn, error)
+}
 
 // NewClients returns the clients of a cluster whose Secrets are in a namespace.
 func NewClients(c client.Reader, namespace, version string, n Network, now func() time.Time) (*Clients, error) {
@@ -113,6 +123,9 @@ func NewClients(c client.Reader, namespace, version string, n Network, now func(
 		return nil, fmt.Errorf("reading the proxy of probes: %w", err)
 	}
 	common := registry.Config{UserAgent: "pace/" + version, Proxy: proxy, CABundle: []byte(n.Authorities), Clock: now}
+	if n.Dialer != nil {
+		common.Dial = n.Dialer.DialContext
+	}
 	return &Clients{reader: c, namespace: namespace, common: common, kept: map[string]keptClient{}}, nil
 }
 
