@@ -44,19 +44,20 @@ func (g *Ground) Reach(names ...string) error {
 
 // PullSecret creates a pull secret with a user's login to a registry host.
 func (g *Ground) PullSecret(ctx context.Context, namespace, name, host, user, password string) error {
-	config, err := json.Marshal(map[string]any{"auths": map[string]any{"https://" + host: map[string]string{
-		"username": user, "password": password, "auth": base64.StdEncoding.EncodeToString([]byte(user + ":" + password)),
-	}}})
-	if err != nil {
-		return fmt.Errorf("writing a pull secret: %w", err)
-	}
-	secret := &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name},
-		Type:       corev1.SecretTypeDockerConfigJson,
-		Data:       map[string][]byte{corev1.DockerConfigJsonKey: config},
-	}
+	secret := NewPullSecret(namespace, name, host, user, password)
 	if _, err := g.Cluster.Client().CoreV1().Secrets(namespace).Create(ctx, secret, metav1.CreateOptions{}); err != nil {
 		return fmt.Errorf("making pull secret %q in %q: %w", name, namespace, err)
 	}
 	return nil
+}
+
+// NewPullSecret returns such a secret, without creating it.
+func NewPullSecret(namespace, name, host, user, password string) *corev1.Secret {
+	login := map[string]string{"username": user, "password": password, "auth": base64.StdEncoding.EncodeToString([]byte(user + ":" + password))}
+	config, _ := json.Marshal(map[string]map[string]map[string]string{"auths": {"https://" + host: login}}) // cannot fail for strings
+	return &corev1.Secret{
+		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name},
+		Type:       corev1.SecretTypeDockerConfigJson,
+		Data:       map[string][]byte{corev1.DockerConfigJsonKey: config},
+	}
 }

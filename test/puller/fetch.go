@@ -27,31 +27,37 @@ var acceptedTypes = strings.Join([]string{
 	string(types.OCIManifestSchema1), string(types.OCIImageIndex), "*/*",
 }, ", ")
 
-// image is an image on a node.
-type image struct {
-	ref, repo, digest string
-	size              int64
+// An Image is an image on a node. Its zero value stands for one that the node lacks.
+type Image struct {
+	Ref, Repo, Digest string
+	Size              int64
 }
 
-// pull asks a registry for an image as containerd does. A HEAD resolves the tag, and a GET fetches its manifest. If that
-// is an index, another GET fetches the manifest for this machine.
-func pull(ctx context.Context, client *http.Client, text string) (image, error) {
+// ID returns the name of the image by its digest.
+func (i Image) ID() string { return i.Repo + "@" + i.Digest }
+
+// Pull asks a registry for an image as containerd does. A HEAD resolves the tag. Unless the node has that digest cached, a GET fetches
+// its manifest. If that is an index, another GET fetches the manifest for this machine.
+func Pull(ctx context.Context, client *http.Client, text string, cached Image) (Image, error) {
 	ref, err := name.ParseReference(text)
 	if err != nil {
-		return image{}, fmt.Errorf("failed to parse image %q: %w", text, err)
+		return Image{}, fmt.Errorf("failed to parse image %q: %w", text, err)
 	}
-	fail := func(err error) (image, error) {
-		return image{}, fmt.Errorf("failed to pull and unpack image %q: %w", ref.Name(), err)
+	fail := func(err error) (Image, error) {
+		return Image{}, fmt.Errorf("failed to pull and unpack image %q: %w", ref.Name(), err)
 	}
 	head, err := requestManifest(ctx, client, http.MethodHead, ref, ref.Identifier())
 	if err != nil {
-		return image{}, fmt.Errorf("failed to pull and unpack image %q: failed to resolve reference %q: %w", ref.Name(), ref.Name(), err)
+		return Image{}, fmt.Errorf("failed to pull and unpack image %q: failed to resolve reference %q: %w", ref.Name(), ref.Name(), err)
+	}
+	if head.digest == cached.Digest {
+		return cached, nil
 	}
 	got, err := requestManifest(ctx, client, http.MethodGet, ref, head.digest)
 	if err != nil {
 		return fail(fmt.Errorf("failed to copy: httpReadSeeker: failed open: %w", err))
 	}
-	found := image{ref: ref.Name(), repo: ref.Context().Name(), digest: head.digest, size: int64(len(got.body))}
+	found := Image{Ref: ref.Name(), Repo: ref.Context().Name(), Digest: head.digest, Size: int64(len(got.body))}
 	if !types.MediaType(got.kind).IsIndex() {
 		return found, nil
 	}
@@ -78,7 +84,11 @@ func requestManifest(ctx context.Context, client *http.Client, method string, re
 	for range attempts {
 		var got answer
 		var status int
-		if got, status, err = send(ctx, client, method, url); status != http.StatusTooManyRequests {
+		got, status, err = send(ctx, client, method, url)
+		if status == http.StatusNotFound && method == http.MethodHead {
+			return answer{}, fmt.Errorf("%s: not found", ref.Name())
+		}
+		if status != http.StatusTooManyRequests {
 			return got, err
 		}
 	}

@@ -28,7 +28,7 @@ type machine struct {
 	// wake has room for one signal. More are not needed: sync looks at all pods.
 	wake chan struct{}
 
-	cached      map[string]image
+	cached      map[string]Image
 	backoffs    map[attempt]*backoff
 	done        map[types.UID]bool
 	lastWritten map[types.UID]string
@@ -50,13 +50,13 @@ type backoff struct {
 // newMachine returns a machine with the images in the status of its node.
 func newMachine(n *corev1.Node, client *http.Client) *machine {
 	m := &machine{
-		name: n.Name, client: client, wake: make(chan struct{}, 1), cached: map[string]image{},
+		name: n.Name, client: client, wake: make(chan struct{}, 1), cached: map[string]Image{},
 		backoffs: map[attempt]*backoff{}, done: map[types.UID]bool{}, lastWritten: map[types.UID]string{},
 	}
 	for _, listed := range n.Status.Images {
 		for _, ref := range listed.Names {
 			if repo, _, tagged := strings.Cut(ref, ":"); tagged && !strings.Contains(ref, "@") {
-				m.cached[ref] = image{ref: ref, repo: repo, size: listed.SizeBytes}
+				m.cached[ref] = Image{Ref: ref, Repo: repo, Size: listed.SizeBytes}
 			}
 		}
 	}
@@ -156,12 +156,12 @@ func (m *machine) container(ctx context.Context, a *Agent, p *corev1.Pod, c core
 		return &corev1.ContainerStateWaiting{Reason: "ImagePullBackOff", Message: fmt.Sprintf("Back-off pulling image %q: ErrImagePull: %s", c.Image, b.failure)}
 	}
 	a.event(ctx, p, corev1.EventTypeNormal, "Pulling", fmt.Sprintf("Pulling image %q", c.Image))
-	got, err := pull(ctx, m.client, c.Image)
+	got, err := Pull(ctx, m.client, c.Image, Image{})
 	if err == nil {
 		delete(m.backoffs, key)
 		m.cached[c.Image] = got
 		took := time.Since(now).Round(time.Millisecond)
-		a.event(ctx, p, corev1.EventTypeNormal, "Pulled", fmt.Sprintf("Successfully pulled image %q in %s (%s including waiting). Image size: %d bytes.", c.Image, took, took, got.size))
+		a.event(ctx, p, corev1.EventTypeNormal, "Pulled", fmt.Sprintf("Successfully pulled image %q in %s (%s including waiting). Image size: %d bytes.", c.Image, took, took, got.Size))
 		if err := a.writeImages(ctx, m); err != nil {
 			a.recordError(err)
 		}

@@ -62,7 +62,7 @@ func (m *machine) containerStatus(p *corev1.Pod, c corev1.Container, state corev
 		return s
 	}
 	got := m.cached[c.Image]
-	s.ImageID = got.repo + "@" + got.digest
+	s.ImageID = got.ID()
 	s.ContainerID = "containerd://" + string(p.UID) + "-" + c.Name
 	*s.Started, s.Ready = state.Running != nil, true
 	return s
@@ -72,7 +72,7 @@ func (m *machine) containerStatus(p *corev1.Pod, c corev1.Container, state corev
 func (m *machine) images() []corev1.ContainerImage {
 	var list []corev1.ContainerImage
 	for _, i := range m.cached {
-		list = append(list, corev1.ContainerImage{Names: []string{i.repo + "@" + i.digest, i.ref}, SizeBytes: i.size})
+		list = append(list, corev1.ContainerImage{Names: []string{i.ID(), i.Ref}, SizeBytes: i.Size})
 	}
 	slices.SortFunc(list, func(a, b corev1.ContainerImage) int { return slices.Compare(a.Names, b.Names) })
 	return list

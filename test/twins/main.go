@@ -10,25 +10,21 @@ import (
 	"os"
 	"os/signal"
 	"syscall"
-	"time"
 
 	"github.com/go-logr/logr"
-	"k8s.io/client-go/informers"
 	"k8s.io/klog/v2"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/ground"
-	"github.com/pullpace/pace/test/twins/history"
+	"github.com/pullpace/pace/test/twins/play"
 )
 
 // settings holds the flags.
 type settings struct {
-	seed                     uint64
-	histories, parallel      int
-	shrink, noise, benchmark bool
-	webhooks                 bool
-	commit, logs             string
+	campaign     play.Campaign
+	setup        play.Setup
+	commit, logs string
 }
 
 func main() {
@@ -36,14 +32,9 @@ func main() {
 	defer stop()
 	log.SetLogger(logr.Discard())
 	klog.SetLogger(logr.Discard())
-	s := settings{}
-	flag.Uint64Var(&s.seed, "seed", uint64(time.Now().Unix()), "seed of the first history; the others have the following seeds")
-	flag.IntVar(&s.histories, "histories", 150, "how many histories to draw, unless the arguments name some")
-	flag.IntVar(&s.parallel, "parallel", 8, "how many histories to play at once")
-	flag.BoolVar(&s.shrink, "shrink", true, "shrink the histories that fail")
-	flag.BoolVar(&s.noise, "noise", false, "opt in neither namespace, to measure how much twins differ by chance")
-	flag.BoolVar(&s.benchmark, "benchmark", false, "count the missed pod-seconds from the last step on, and allow Pace only 5 more")
-	flag.BoolVar(&s.webhooks, "webhooks", false, "skip the seeds whose history has no webhook of another team")
+	s := settings{campaign: play.Campaign{Histories: 150, Parallel: 8, Attempts: 1, OnlyReal: true, Out: os.Stdout}}
+	s.campaign.AddFlags(flag.CommandLine)
+	flag.BoolVar(&s.setup.WithoutPacing, "without-pacing", false, "install Pace with --without-pacing")
 	flag.StringVar(&s.commit, "commit", "", "install this commit of Pace instead of the working tree")
 	flag.StringVar(&s.logs, "logs", "", "folder that keeps the logs of all processes")
 	flag.Parse()
@@ -55,74 +46,48 @@ func main() {
 }
 
 func run(ctx context.Context, s settings, texts []string) (err error) {
-	if s.histories < 1 || s.parallel < 1 {
-		return errors.New("-histories and -parallel must be at least 1")
-	}
-	trials, err := s.trials(texts)
+	trials, err := s.campaign.Trials(texts, s.setup, func(uint64) play.Setup { return s.setup })
 	if err != nil {
 		return err
 	}
-	lab, err := stage.Open(ctx, ground.Options{LogsDir: s.logs, Nodes: stage.Machines(history.Nodes), Frugal: true})
+	nodes := 0
+	for _, t := range trials {
+		if t.History.IsOnlyVirtual() {
+			return fmt.Errorf("only the virtual cluster can play %q", t.History)
+		}
+		nodes = max(nodes, play.NodesFor(t.History))
+	}
+	lab, err := stage.Open(ctx, ground.Options{LogsDir: s.logs, Nodes: stage.Machines(nodes), Frugal: true})
 	if err != nil {
 		return err
 	}
 	ctx, cancel := context.WithCancel(ctx)
-	watches := informers.NewSharedInformerFactory(lab.Cluster.Client(), 0)
-	c := &campaign{settings: s, lab: lab, pods: watches.Core().V1().Pods().Lister()}
+	p := &player{settings: s, lab: lab}
 	defer func() {
 		cancel()
-		c.clearing.Wait()
+		p.clearing.Wait()
 		err = errors.Join(err, lab.Stop())
 	}()
-	if err := s.install(ctx, lab); err != nil {
+	if err := p.install(ctx); err != nil {
 		return err
 	}
-	lab.FavourControllers(ctx)
-	watches.Start(ctx.Done())
-	return c.run(ctx, trials)
+	tally, err := s.campaign.Run(ctx, p, sharedFirst(trials))
+	if failed := tally[play.Broken] + tally[play.Worse] + tally[play.Unplayed]; failed > 0 {
+		lab.Cluster.KeepLogs()
+		return fmt.Errorf("%d of %d histories did not pass; the evidence is in %s", failed, len(trials), lab.Cluster.LogsDir())
+	}
+	return err
 }
 
-// trials returns the given histories, or else draws some.
-func (s settings) trials(texts []string) (trials []*trial, err error) {
-	for i, text := range texts {
-		h, err := history.Parse(text)
-		if err != nil {
-			return nil, fmt.Errorf("history %q: %w", text, err)
-		}
-		trials = append(trials, &trial{name: fmt.Sprint("history-", i+1), history: h})
-	}
-	if len(trials) > 0 {
-		return trials, nil
-	}
-	for seed := s.seed; len(trials) < s.histories; seed++ {
-		if h := history.Draw(seed); h.HasWebhook() || !s.webhooks {
-			trials = append(trials, &trial{name: fmt.Sprint("seed-", seed), history: h})
+// sharedFirst leaves the trials that need the cluster to themselves for last, so that the others need not wait for each of them.
+func sharedFirst(trials []play.Trial) []play.Trial {
+	var shared, alone []play.Trial
+	for _, t := range trials {
+		if t.History.DisturbsCluster() {
+			alone = append(alone, t)
+		} else {
+			shared = append(shared, t)
 		}
 	}
-	return trials, nil
-}
-
-func (s settings) install(ctx context.Context, lab *stage.Lab) error {
-	if s.commit == "" {
-		return lab.Install(ctx, stage.Enforcing()...)
-	}
-	earlier, err := lab.Earlier(ctx, s.commit)
-	if err != nil {
-		return err
-	}
-	return earlier.Install(ctx, lab.Ground, stage.Enforcing()...)
-}
-
-func (s settings) replayCommand(h history.History) string {
-	command := "go run ./test/twins -shrink=false"
-	if s.commit != "" {
-		command += " -commit " + s.commit
-	}
-	if s.noise {
-		command += " -noise"
-	}
-	if s.benchmark {
-		command += " -benchmark"
-	}
-	return fmt.Sprintf("%s '%s'", command, h)
+	return append(shared, alone...)
 }

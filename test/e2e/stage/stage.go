@@ -28,6 +28,8 @@ type Options struct {
 	Taken int64
 	// Fixed declares the limit in the PullBudget. The registry then sends no headers.
 	Fixed bool
+	// Silent makes the registry send no headers, although the PullBudget declares no limit.
+	Silent bool
 	// Unlimited makes the registry serve every pull and report no rate limit, as most private registries do.
 	Unlimited bool
 	// MaxInFlight is declared in the PullBudget of an Unlimited registry, unless it is 0.
@@ -106,34 +108,45 @@ func (s *Stage) Beside(ctx context.Context, other *Lab) (*Stage, error) {
 	return twin, twin.addObjects(ctx)
 }
 
-// addRegistry adds the registry host, and its token service and mirror if it has them.
-func (s *Stage) addRegistry(ctx context.Context) (err error) {
+// Hosts is where registry hosts and token services are added.
+type Hosts interface {
+	AddHost(registry.HostConfig) (*registry.Host, error)
+	AddToken(registry.TokenConfig) (*registry.TokenService, error)
+}
+
+// AddHost adds the registry host of the stage with some name, and its token service if it has one.
+func (o Options) AddHost(hosts Hosts, name string) (host *registry.Host, tokens *registry.TokenService, err error) {
 	config := registry.HostConfig{
-		Name: hostOf(s.Name), Dialect: dialect.DockerHub, Denial: registry.HubDenial(),
+		Name: hostOf(name), Dialect: dialect.DockerHub, Denial: registry.HubDenial(),
 		Limiters: []registry.Limiter{{
-			Spec: limit.Spec{Kind: limit.RollingLog, Limit: s.Options.Limit, Window: s.Options.Window},
-			Per:  registry.PerEgressIP, Counts: s.Options.Counts,
+			Spec: limit.Spec{Kind: limit.RollingLog, Limit: o.Limit, Window: o.Window},
+			Per:  registry.PerEgressIP, Counts: o.Counts,
 		}},
 	}
-	if s.Options.Fixed {
+	if o.Fixed || o.Silent {
 		config.Dialect = dialect.None
 	}
-	if s.Options.Login {
+	if o.Login {
 		config.Auth, config.Limiters[0].Per = registry.BearerAuth, registry.PerAccount
-		s.Tokens, err = s.AddToken(registry.TokenConfig{Host: config.Name, Accounts: map[string]string{s.Name: Password}, Downgrade: !s.Options.Strict})
+		config.Token, err = hosts.AddToken(registry.TokenConfig{Host: config.Name, Accounts: map[string]string{name: Password}, Downgrade: !o.Strict})
 		if err != nil {
-			return err
+			return nil, nil, err
 		}
-		config.Token = s.Tokens
-		if s.Options.Strict {
+		if o.Strict {
 			config.Private = []string{"*"}
 		}
 	}
-	if s.Options.Unlimited {
+	if o.Unlimited {
 		config.Dialect = dialect.None
 		config.Limiters = nil
 	}
-	if s.Host, err = s.AddHost(config); err != nil {
+	host, err = hosts.AddHost(config)
+	return host, config.Token, err
+}
+
+// addRegistry adds the registry host, and its token service and mirror if it has them.
+func (s *Stage) addRegistry(ctx context.Context) (err error) {
+	if s.Host, s.Tokens, err = s.Options.AddHost(s, s.Name); err != nil {
 		return err
 	}
 	if s.Mirror() != "" {
@@ -179,12 +192,15 @@ func (s *Stage) addBudget(ctx context.Context) error {
 	if err := s.Client.Create(ctx, s.Budget()); err != nil {
 		return fmt.Errorf("creating PullBudget %q: %w", s.Name, err)
 	}
-	return s.AwaitAccount(ctx, "a first reading", func(a v1alpha1.AccountStatus) bool {
-		if s.Options.Unlimited {
-			return a.Grade == "Never"
-		}
-		return a.Grade == "OK" && a.Limit == s.Options.Limit
-	})
+	return s.AwaitAccount(ctx, "a first reading", s.Options.IsRead)
+}
+
+// IsRead reports whether Pace has probed the stage's registry for the first time.
+func (o Options) IsRead(a v1alpha1.AccountStatus) bool {
+	if o.Unlimited || o.Silent {
+		return a.Grade == "Never"
+	}
+	return a.Grade == "OK" && a.Limit == o.Limit
 }
 
 // GiveCredentials stores the Secret with which Pace logs in as the stage's user.
@@ -197,38 +213,47 @@ func (s *Stage) GiveCredentials(ctx context.Context, password string) error {
 
 // Budget returns the PullBudget of the stage, without creating it.
 func (s *Stage) Budget() *v1alpha1.PullBudget {
-	budget := &v1alpha1.PullBudget{
-		ObjectMeta: metav1.ObjectMeta{Name: s.Name},
-		Spec: v1alpha1.PullBudgetSpec{
-			Registry: s.Host.Name(),
-			Probe:    &v1alpha1.Probe{Repository: "probe:1", CABundle: string(s.Registry.CA().PEM())},
-			Share:    s.Options.Share,
-			Breaker:  s.Options.Breaker,
-			Peers:    s.Options.Peers,
-		},
-	}
-	if s.Options.Fixed {
-		budget.Spec.Limit = &v1alpha1.Limit{Source: v1alpha1.Fixed, Pulls: s.Options.Limit, Window: &metav1.Duration{Duration: s.Options.Window}}
-	}
-	if s.Options.MaxInFlight > 0 {
-		budget.Spec.Limit = &v1alpha1.Limit{MaxInFlight: s.Options.MaxInFlight}
-	}
+	budget := s.Options.Budget(s.Name, s.Host, s.Registry.CA())
 	if s.Mirror() != "" {
 		budget.Spec.Mirrors = []string{s.Mirror()}
 	}
-	if s.Options.Login {
-		budget.Spec.Identity, budget.Spec.Credentials = v1alpha1.Credentials, &v1alpha1.BudgetCredentials{SecretName: s.Name}
-		budget.Spec.Match = &v1alpha1.BudgetMatch{PullSecretNames: append([]string{s.Name}, s.Options.PullSecrets...)}
+	return budget
+}
+
+// Budget returns the PullBudget of the stage with some name.
+func (o Options) Budget(name string, host *registry.Host, ca *registry.CA) *v1alpha1.PullBudget {
+	budget := &v1alpha1.PullBudget{
+		ObjectMeta: metav1.ObjectMeta{Name: name},
+		Spec: v1alpha1.PullBudgetSpec{
+			Registry: host.Name(),
+			Probe:    &v1alpha1.Probe{Repository: "probe:1", CABundle: string(ca.PEM())},
+			Share:    o.Share,
+			Breaker:  o.Breaker,
+			Peers:    o.Peers,
+		},
+	}
+	if o.Fixed {
+		budget.Spec.Limit = &v1alpha1.Limit{Source: v1alpha1.Fixed, Pulls: o.Limit, Window: &metav1.Duration{Duration: o.Window}}
+	}
+	if o.MaxInFlight > 0 {
+		budget.Spec.Limit = &v1alpha1.Limit{MaxInFlight: o.MaxInFlight}
+	}
+	if o.Login {
+		budget.Spec.Identity, budget.Spec.Credentials = v1alpha1.Credentials, &v1alpha1.BudgetCredentials{SecretName: name}
+		budget.Spec.Match = &v1alpha1.BudgetMatch{PullSecretNames: append([]string{name}, o.PullSecrets...)}
 	}
 	return budget
 }
 
 // Identity returns the login or address that the registry counts the nodes' pulls for.
-func (s *Stage) Identity() registry.Identity {
-	if s.Options.Login {
-		return registry.Account(s.Name, s.Address)
+func (s *Stage) Identity() registry.Identity { return s.Options.Identity(s.Name, s.Address) }
+
+// Identity returns the same for the stage with some name, whose nodes have an egress IP.
+func (o Options) Identity(name, address string) registry.Identity {
+	if o.Login {
+		return registry.Account(name, address)
 	}
-	return registry.Anonymous(s.Address)
+	return registry.Anonymous(address)
 }
 
 // Mirror returns the host that nodes ask first for the stage's images, or nothing if there is none.

@@ -73,6 +73,22 @@ webhooks:
   rules: [{apiGroups: [""], apiVersions: [v1], operations: [CREATE, UPDATE], resources: [%[5]s]}]
 `
 
+func (o WebhookOptions) kind() string {
+	if o.Mutates {
+		return "Mutating"
+	}
+	return "Validating"
+}
+
+// Configuration returns the manifest that registers a Webhook at an address for a namespace.
+func (o WebhookOptions) Configuration(namespace, address, caBundle string) string {
+	resources := "pods"
+	if o.SeesStatus {
+		resources += ", pods/status"
+	}
+	return fmt.Sprintf(webhookConfiguration, o.kind(), namespace, address, caBundle, resources)
+}
+
 // StartWebhook returns once the API server calls the new Webhook, which admits everything until it gets a Rule.
 func (s *Stage) StartWebhook(ctx context.Context, o WebhookOptions) (*Webhook, error) {
 	host := s.Cluster.HostAddress().String()
@@ -86,19 +102,12 @@ func (s *Stage) StartWebhook(ctx context.Context, o WebhookOptions) (*Webhook, e
 	}
 	w := &Webhook{}
 	server := &http.Server{Handler: w, ErrorLog: log.New(io.Discard, "", 0)}
-	go func() { _ = server.Serve(listener) }() // it ends with Close
-	kind, resources := "Validating", "pods"
-	if o.Mutates {
-		kind = "Mutating"
-	}
+	go func() { _ = server.Serve(listener) }()  // it ends with Close
 	s.Cleanup(func(ctx context.Context) error { // while a webhook that is down sees their status, pods cannot terminate
-		return errors.Join(s.Kubectl(ctx, "delete", kind+"WebhookConfiguration/policy-"+s.Name, "--ignore-not-found").Tells(0), server.Close())
+		return errors.Join(s.Kubectl(ctx, "delete", o.kind()+"WebhookConfiguration/policy-"+s.Name, "--ignore-not-found").Tells(0), server.Close())
 	})
-	if o.SeesStatus {
-		resources += ", pods/status"
-	}
 	trusted := base64.StdEncoding.EncodeToString(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certificate.Certificate[0]}))
-	if err := s.Apply(ctx, fmt.Sprintf(webhookConfiguration, kind, s.Name, listener.Addr(), trusted, resources)); err != nil {
+	if err := s.Apply(ctx, o.Configuration(s.Name, listener.Addr().String(), trusted)); err != nil {
 		return nil, err
 	}
 	return w, Poll(ctx, "the API server to call a new webhook", func(ctx context.Context) (bool, string, error) {

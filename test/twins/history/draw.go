@@ -10,31 +10,23 @@ import (
 func Draw(seed uint64) History {
 	dice := rand.New(rand.NewPCG(seed, 0))
 	// Most can overlap in a rolling update that deletes first, because it creates pods while others are kept.
-	kind := oneOf(dice, append(kinds(), NoSurge, NoSurge, NoSurge, StatefulSet, Recreate)...)
+	kind := oneOf(dice, append(kinds(), NoSurge, NoSurge, NoSurge, StatefulSet, StatefulSet, Parallel, Recreate)...)
+	// Each history has at most one further subject, because a person who meets several at once is rare.
+	widen := oneOf(dice, nil, nil, nil, nil, withWebhook, withWebhook, withDrain, withLostNode, withPaceAway, withPaceAway, withLimit, withLimit)
 	for {
 		h := drawWorkload(dice, kind)
 		h.Steps = drawSteps(dice, h.Replicas)
+		if widen != nil {
+			widen(dice, &h)
+		}
 		if h.Validate() == nil {
-			if dice.IntN(3) == 0 {
-				h.Steps = withWebhook(dice, h.Steps)
-			}
 			return h
 		}
 	}
 }
 
-// withWebhook has another team's webhook get into trouble before some step. It recovers after a later one, or when the history ends.
-func withWebhook(dice *rand.Rand, steps []Step) []Step {
-	steps[len(steps)-1].Wait = oneOf[time.Duration](dice, 4, 12, 20) * time.Second
-	begin := dice.IntN(len(steps))
-	if end := begin + 1 + dice.IntN(len(steps)-begin); end < len(steps) {
-		steps = slices.Insert(steps, end, Step{Verb: WebhookRecovers})
-	}
-	return slices.Insert(steps, begin, Step{Verb: oneOf(dice, WebhookFails, WebhookSlow, WebhookRejects)})
-}
-
 func drawWorkload(dice *rand.Rand, kind Kind) History {
-	h := History{Kind: kind, Replicas: oneOf(dice, 1, 1, 1, 2, 2, 3, 3, 1+dice.IntN(maxReplicas))}
+	h := History{Kind: kind, Replicas: oneOf(dice, 1, 1, 2, 2, 3, 3, 3, 1+dice.IntN(maxReplicas))}
 	// Pods may stop one after another, so larger workloads get shorter shutdowns.
 	h.Stop = min(oneOf[time.Duration](dice, 0, 0, 0, 10, 40, 40), 80/time.Duration(h.Replicas)) * time.Second
 	for _, t := range traits() {
@@ -50,8 +42,8 @@ func drawWorkload(dice *rand.Rand, kind Kind) History {
 func drawSteps(dice *rand.Rand, replicas int) []Step {
 	type plot struct{ beginning, endings []Verb }
 	sound := plot{beginning: []Verb{oneOf(dice, Release, Release, Restart)}}
-	broken := plot{beginning: []Verb{Break}, endings: []Verb{Revert, Push, Release}}
-	p := oneOf(dice, sound, sound, broken, broken, broken,
+	broken := plot{beginning: []Verb{oneOf(dice, Break, Break, Break, BreakAccount)}, endings: []Verb{Revert, Undo, Push, Release}}
+	p := oneOf(dice, sound, sound, broken, broken, broken, broken,
 		plot{beginning: []Verb{Outage, sound.beginning[0]}, endings: []Verb{Recover, Revert}},
 		plot{beginning: []Verb{SpendQuota, Release}},
 	)
@@ -60,11 +52,12 @@ func drawSteps(dice *rand.Rand, replicas int) []Step {
 		steps = append(steps, Step{Verb: verb})
 	}
 	then := func(next Step) {
-		steps[len(steps)-1].Wait = oneOf[time.Duration](dice, 1, 2, 4, 7, 12, 20, 45) * time.Second
+		steps[len(steps)-1].Wait = drawWait(dice)
 		steps = append(steps, next)
 	}
 	for range dice.IntN(4) {
-		next := Step{Verb: oneOf(dice, Release, Break, Revert, Restart, Pause, Scale, Scale, Delete, DeleteOther, Evict, Fail, Fail, Fail, Outage, SpendQuota)}
+		next := Step{Verb: oneOf(dice, Release, Break, Revert, Undo, Restart, Pause, Scale, Scale, Outage, SpendQuota,
+			Delete, DeleteOther, Evict, EvictOther, Fail, Fail, Unready, UnreadyOther, UnreadyOther)}
 		if next.Verb == Scale {
 			next.Replicas = max(1, replicas+oneOf(dice, -2, -1, 1, 2))
 		}
@@ -72,11 +65,74 @@ func drawSteps(dice *rand.Rand, replicas int) []Step {
 	}
 	if len(p.endings) > 0 {
 		then(Step{Verb: oneOf(dice, p.endings...)})
+		// A virtual hour costs as much as ten other histories, so few holds last that long.
+		if dice.IntN(100) == 0 {
+			steps[len(steps)-2].Wait = oneOf[time.Duration](dice, 20, 70, 130) * time.Minute
+		}
 	}
 	if (History{Steps: steps}).Does(Pause) {
 		then(Step{Verb: Resume})
 	}
 	return steps
+}
+
+func drawWait(dice *rand.Rand) time.Duration {
+	return oneOf[time.Duration](dice, 1, 2, 4, 7, 12, 20, 45) * time.Second
+}
+
+// withWebhook has another team's webhook get into trouble before some step. It recovers after a later one, or when the history ends.
+func withWebhook(dice *rand.Rand, h *History) {
+	h.Steps[len(h.Steps)-1].Wait = oneOf[time.Duration](dice, 4, 12, 20) * time.Second
+	begin := dice.IntN(len(h.Steps))
+	if end := begin + 1 + dice.IntN(len(h.Steps)-begin); end < len(h.Steps) {
+		h.Steps = slices.Insert(h.Steps, end, Step{Verb: WebhookRecovers})
+	}
+	h.Steps = slices.Insert(h.Steps, begin, Step{Verb: oneOf(dice, WebhookFails, WebhookSlow, WebhookRejects)})
+}
+
+// interrupt inserts steps after some step, and before the last if there are several.
+func (h *History) interrupt(dice *rand.Rand, steps ...Step) {
+	at := 1 + dice.IntN(max(1, len(h.Steps)-1))
+	if h.Steps[at-1].Wait == 0 {
+		h.Steps[at-1].Wait = drawWait(dice)
+	}
+	h.Steps = slices.Insert(h.Steps, at, steps...)
+}
+
+// withDrain lets half of the drains outlast the default maxDrainHold of 10 minutes before the history goes on.
+func withDrain(dice *rand.Rand, h *History) {
+	if h.Kind.IsDaemonSet() {
+		withLostNode(dice, h)
+		return
+	}
+	h.interrupt(dice, Step{Verb: oneOf(dice, drainVerbs()...), Wait: oneOf(dice, drawWait(dice), 13*time.Minute)})
+}
+
+// withLostNode has a node away for a reboot, until it is NotReady after 50 s, or until its pods are evicted 5 minutes later.
+func withLostNode(dice *rand.Rand, h *History) {
+	away := oneOf(dice, 20*time.Second, 90*time.Second, 90*time.Second, 7*time.Minute)
+	h.interrupt(dice, Step{Verb: oneOf(dice, NodeLost, NodeShutsDown), Wait: away}, Step{Verb: NodeReturns, Wait: drawWait(dice)})
+}
+
+func withPaceAway(dice *rand.Rand, h *History) {
+	steps := []Step{{Verb: oneOf(dice, PaceRestarts, PaceCrashes, ControllerStops, PaceStops, PaceRemoved), Wait: drawWait(dice)}}
+	if verb := steps[0].Verb; (verb == ControllerStops || verb == PaceStops) && dice.IntN(2) == 0 {
+		steps = append(steps, Step{Verb: PaceStarts, Wait: drawWait(dice)})
+	}
+	h.interrupt(dice, steps...)
+}
+
+// withLimit has several workloads and Jobs share a rate limit, which ranges from too few pulls for one release to enough for all.
+func withLimit(dice *rand.Rand, h *History) {
+	h.Limit = Limit{Source: oneOf(dice, sources()...), Pulls: oneOf(dice, 4, 6, 10, 20, 40), Window: oneOf[time.Duration](dice, 1, 2) * time.Minute}
+	h.Others = 1 + dice.IntN(2)
+	for range 1 + dice.IntN(3) {
+		step := Step{Verb: oneOf(dice, ReleaseOthers, ReleaseOthers, ScaleOthers, Job), Wait: drawWait(dice)}
+		if step.Verb.takesNumber() {
+			step.Replicas = 1 + dice.IntN(6)
+		}
+		h.Steps = slices.Insert(h.Steps, dice.IntN(len(h.Steps)), step)
+	}
 }
 
 func oneOf[T any](dice *rand.Rand, choices ...T) T { return choices[dice.IntN(len(choices))] }

@@ -2,8 +2,6 @@
 package history
 
 import (
-	"errors"
-	"fmt"
 	"slices"
 	"time"
 )
@@ -14,9 +12,35 @@ type History struct {
 	Replicas int
 	Traits   []Trait
 	// Stop is how long a pod takes to shut down.
-	Stop  time.Duration
-	Steps []Step
+	Stop time.Duration
+	// Limit is the registry's rate limit. With the zero value, the quota is ample.
+	Limit Limit
+	// Others is the number of further Deployments on the same registry. They have the default strategy, and no traits.
+	Others int
+	Steps  []Step
 }
+
+// A Limit is a number of pulls in a rolling window.
+type Limit struct {
+	Source Source
+	Pulls  int
+	Window time.Duration
+}
+
+// Source is how Pace can know of a Limit.
+type Source string
+
+// A limit is reported in the registry's headers, declared in the PullBudget, or neither.
+const (
+	Reported Source = "reported"
+	Declared Source = "declared"
+	Silent   Source = "silent"
+)
+
+func sources() []Source { return []Source{Reported, Declared, Silent} }
+
+// HasLimit reports whether the quota can run short.
+func (h History) HasLimit() bool { return h.Limit != Limit{} }
 
 // Kind is a kind of workload with its strategy.
 type Kind string
@@ -26,6 +50,7 @@ const (
 	StatefulSet    Kind = "statefulset"
 	Parallel       Kind = "statefulset-parallel"
 	OnDelete       Kind = "statefulset-on-delete"
+	RecreateSet    Kind = "statefulset-recreate" // an alpha strategy of Kubernetes 1.37
 	DaemonSet      Kind = "daemonset"
 	DaemonSetSurge Kind = "daemonset-surge"
 	Recreate       Kind = "recreate"
@@ -37,14 +62,19 @@ const (
 )
 
 func kinds() []Kind {
-	return []Kind{StatefulSet, Parallel, OnDelete, DaemonSet, DaemonSetSurge, Recreate, NoSurge, NoSurgeHalf, AllUnavailable, Rolling, SurgeOnly}
+	return []Kind{StatefulSet, Parallel, OnDelete, RecreateSet, DaemonSet, DaemonSetSurge, Recreate, NoSurge, NoSurgeHalf, AllUnavailable, Rolling, SurgeOnly}
 }
 
 // IsStatefulSet reports whether the workload is a StatefulSet.
-func (k Kind) IsStatefulSet() bool { return k == StatefulSet || k == Parallel || k == OnDelete }
+func (k Kind) IsStatefulSet() bool { return k.isRollingSet() || k == OnDelete || k == RecreateSet }
+
+func (k Kind) isRollingSet() bool { return k == StatefulSet || k == Parallel }
 
 // IsDaemonSet reports whether the workload is a DaemonSet.
 func (k Kind) IsDaemonSet() bool { return k == DaemonSet || k == DaemonSetSurge }
+
+// DeletesFirst reports whether the workload's controller deletes a pod before its replacement is Ready, whatever its size is.
+func (k Kind) DeletesFirst() bool { return k.ExtraPods() == 0 && k != OnDelete }
 
 // ExtraPods returns how many pods beyond its replicas a rollout may need to make progress.
 func (k Kind) ExtraPods() int {
@@ -72,63 +102,30 @@ const (
 	DisruptionBudget Trait = "pdb"
 )
 
+// These are what charts often write.
+const (
+	BareStrategy   Trait = "bare-strategy"    // updateStrategy has only the type RollingUpdate
+	Partition      Trait = "partition"        // of 1, until the history ends
+	MaxUnavailable Trait = "max-unavailable"  // of 2, for a StatefulSet or a DaemonSet
+	MatchLabelKeys Trait = "match-label-keys" // a soft spread constraint for each revision
+	MinReady       Trait = "min-ready"        // minReadySeconds of 5
+	InitContainer  Trait = "init"             // with the image of the main container
+)
+
 func traits() []Trait {
-	return []Trait{SlowStart, Sidecar, PullSecret, Always, PodQuota, CPUQuota, AntiAffinity, HardSpread, HostPort, Volume, DisruptionBudget}
-}
-
-// A Step is one action, and the time until the next.
-type Step struct {
-	Verb Verb
-	// Replicas is set only for Scale.
-	Replicas int
-	Wait     time.Duration
-}
-
-// Verb is what a step does.
-type Verb string
-
-// Delete, Evict and Fail take the pod that a rollout is replacing, if there is one. DeleteOther takes a pod that it has not reached.
-const (
-	Release     Verb = "release"
-	Break       Verb = "break" // releases a tag that is not pushed
-	Push        Verb = "push"  // pushes all such tags
-	Revert      Verb = "revert"
-	Restart     Verb = "restart"
-	Pause       Verb = "pause"
-	Resume      Verb = "resume"
-	Scale       Verb = "scale"
-	Delete      Verb = "delete"
-	DeleteOther Verb = "delete-other"
-	Evict       Verb = "evict"
-	Fail        Verb = "fail"
-	Outage      Verb = "outage"
-	Recover     Verb = "recover"
-	SpendQuota  Verb = "spend-quota"
-)
-
-// These change how another team's webhook answers the writes of pods.
-const (
-	WebhookFails    Verb = "webhook-fails"
-	WebhookSlow     Verb = "webhook-slow"
-	WebhookRejects  Verb = "webhook-rejects" // the updates of running pods, as a policy does that is newer than they are
-	WebhookRecovers Verb = "webhook-recovers"
-)
-
-func verbs() []Verb {
-	return []Verb{
-		Release, Break, Push, Revert, Restart, Pause, Resume, Scale, Delete, DeleteOther, Evict, Fail, Outage, Recover, SpendQuota,
-		WebhookFails, WebhookSlow, WebhookRejects, WebhookRecovers,
+	return []Trait{
+		SlowStart, Sidecar, PullSecret, Always, PodQuota, CPUQuota, AntiAffinity, HardSpread, HostPort, Volume, DisruptionBudget,
+		BareStrategy, Partition, MaxUnavailable, MatchLabelKeys, MinReady, InitContainer,
 	}
 }
 
-// HasWebhook reports whether the history needs another team's webhook.
-func (h History) HasWebhook() bool {
-	return h.Does(WebhookFails, WebhookSlow, WebhookRejects, WebhookRecovers)
-}
-
 const (
-	// Nodes is the size of the cluster.
-	Nodes       = 4
+	// Nodes is the number of nodes for each side.
+	Nodes = 4
+	// OtherReplicas is the size with which each further Deployment begins.
+	OtherReplicas = 3
+
+	maxOthers   = 4
 	maxReplicas = 10
 )
 
@@ -146,31 +143,17 @@ func (h History) Does(verbs ...Verb) bool {
 func (h History) MostReplicas() int {
 	most := h.Replicas
 	for _, s := range h.Steps {
-		most = max(most, s.Replicas)
+		if s.Verb == Scale {
+			most = max(most, s.Replicas)
+		}
 	}
 	return most
 }
 
-// Validate returns an error if the history cannot be played alike on both sides, or could not end even without Pace.
-func (h History) Validate() error {
-	pods := h.MostReplicas() + h.Kind.ExtraPods()
-	oncePerNode := h.Has(AntiAffinity, HostPort)
-	sharesVolume := h.Has(Volume) && !h.Kind.IsStatefulSet()
-	switch {
-	case h.Replicas < 1 || h.MostReplicas() > maxReplicas:
-		return fmt.Errorf("a workload has 1 to %d replicas", maxReplicas)
-	case len(h.Steps) == 0:
-		return errors.New("it has no step")
-	case oncePerNode && pods > Nodes, h.Kind.IsDaemonSet() && h.Replicas > Nodes:
-		return fmt.Errorf("its pods need more than %d nodes", Nodes)
-	case h.Kind.IsDaemonSet() && (h.Does(Scale) || h.Has(Volume, HardSpread, DisruptionBudget)):
-		return errors.New("a DaemonSet is not scaled, and has no volume, spread constraint or PodDisruptionBudget")
-	case h.Kind == DaemonSetSurge && oncePerNode, sharesVolume && pods > 1 && (oncePerNode || h.Has(HardSpread)):
-		return errors.New("its pods must share a node, but their rules forbid that")
-	case h.Does(Pause, Resume) && (h.Kind.IsDaemonSet() || h.Kind.IsStatefulSet()):
-		return errors.New("only a Deployment can be paused")
-	case h.Does(Fail) && h.Stop > 0:
-		return errors.New("with a slow shutdown, a running pod would fail later than a twin that has not started")
+// Lasts returns the time from the first step until the history ends.
+func (h History) Lasts() (total time.Duration) {
+	for _, s := range h.Steps {
+		total += s.Wait
 	}
-	return nil
+	return total
 }

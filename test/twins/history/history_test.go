@@ -20,7 +20,7 @@ func TestAPrintedHistoryReplaysTheDrawnOne(t *testing.T) {
 func TestOneCampaignHasEveryKindTraitAndVerb(t *testing.T) {
 	t.Parallel()
 	unusedKinds, unusedTraits, unusedVerbs := kinds(), traits(), verbs()
-	for seed := range uint64(150) {
+	for seed := range uint64(1000) {
 		h := Draw(seed)
 		unusedKinds = slices.DeleteFunc(unusedKinds, func(k Kind) bool { return h.Kind == k })
 		unusedTraits = slices.DeleteFunc(unusedTraits, func(t Trait) bool { return h.Has(t) })
@@ -38,6 +38,8 @@ func TestAMistypedHistoryIsRefusedWithItsCause(t *testing.T) {
 		"recreate sidcar: release":              `"sidcar"`,
 		"recreate: 5s release":                  `"5s"`,
 		"recreate: scale":                       `"scale"`,
+		"recreate reported=8: release":          `"reported=8"`,
+		"recreate: undo":                        "earlier release",
 		"recreate":                              "no step",
 		"rolling replicas=4 host-port: release": "more than 4 nodes",
 	} {

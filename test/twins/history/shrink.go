@@ -3,7 +3,7 @@ package history
 import "slices"
 
 // Shrink returns a history without the steps, traits and replicas that a failure does not need. It tries each change once, because
-// an attempt takes minutes.
+// an attempt takes minutes on a real cluster.
 func Shrink(h History, fails func(History) bool) History {
 	try := func(change func(*History)) bool {
 		smaller := h
@@ -23,6 +23,8 @@ func Shrink(h History, fails func(History) bool) History {
 		try(func(h *History) { h.Traits = slices.Delete(h.Traits, i, i+1) })
 	}
 	try(func(h *History) { h.Stop = 0 })
+	try(func(h *History) { h.Others = 0 })
+	try(func(h *History) { h.Limit = Limit{} })
 	for replicas := 1; replicas < h.Replicas; replicas *= 2 {
 		if try(func(h *History) { h.Replicas = replicas }) {
 			break

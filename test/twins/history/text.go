@@ -1,6 +1,7 @@
 package history
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -14,21 +15,31 @@ func (h History) String() string {
 	if h.Stop > 0 {
 		workload = append(workload, "stop="+h.Stop.String())
 	}
+	if h.HasLimit() {
+		workload = append(workload, fmt.Sprintf("%s=%d/%s", h.Limit.Source, h.Limit.Pulls, h.Limit.Window))
+	}
+	if h.Others > 0 {
+		workload = append(workload, fmt.Sprint("others=", h.Others))
+	}
 	for _, t := range h.Traits {
 		workload = append(workload, string(t))
 	}
 	var steps []string
 	for _, s := range h.Steps {
-		word := string(s.Verb)
-		if s.Verb == Scale {
-			word += fmt.Sprint("=", s.Replicas)
-		}
-		steps = append(steps, word)
+		steps = append(steps, s.Action())
 		if s.Wait > 0 {
 			steps = append(steps, s.Wait.String())
 		}
 	}
 	return strings.Join(workload, " ") + ": " + strings.Join(steps, " ")
+}
+
+// Action returns the step without its wait, such as "scale=3".
+func (s Step) Action() string {
+	if s.Verb.takesNumber() {
+		return fmt.Sprint(s.Verb, "=", s.Replicas)
+	}
+	return string(s.Verb)
 }
 
 // Parse reads a history, and validates it.
@@ -57,14 +68,26 @@ func (h *History) readProperty(word string) (err error) {
 		h.Replicas, err = strconv.Atoi(value)
 	case name == "stop":
 		h.Stop, err = time.ParseDuration(value)
+	case name == "others":
+		h.Others, err = strconv.Atoi(value)
+	case slices.Contains(sources(), Source(name)):
+		h.Limit, err = readLimit(Source(name), value)
 	case slices.Contains(kinds(), Kind(word)):
 		h.Kind = Kind(word)
 	case slices.Contains(traits(), Trait(word)):
 		h.Traits = append(h.Traits, Trait(word))
 	default:
-		err = fmt.Errorf("want replicas=N, stop=DURATION, one of the kinds %v or one of the traits %v", kinds(), traits())
+		err = fmt.Errorf("want replicas=N, stop=DURATION, others=N, one of the limits %v with =PULLS/WINDOW, one of the kinds %v or one of the traits %v",
+			sources(), kinds(), traits())
 	}
 	return err
+}
+
+func readLimit(source Source, text string) (Limit, error) {
+	pullsText, windowText, _ := strings.Cut(text, "/")
+	pulls, pullsErr := strconv.Atoi(pullsText)
+	window, windowErr := time.ParseDuration(windowText)
+	return Limit{Source: source, Pulls: pulls, Window: window}, cmp.Or(pullsErr, windowErr)
 }
 
 func (h *History) readStep(word string) (err error) {
@@ -74,7 +97,7 @@ func (h *History) readStep(word string) (err error) {
 	}
 	name, value, _ := strings.Cut(word, "=")
 	step := Step{Verb: Verb(name)}
-	if step.Verb == Scale {
+	if step.Verb.takesNumber() {
 		step.Replicas, err = strconv.Atoi(value)
 	} else if !slices.Contains(verbs(), Verb(word)) {
 		err = fmt.Errorf("want one of the steps %v, or a duration after a step", verbs())

@@ -1,8 +1,9 @@
 //go:build linux
 
-package main
+package play
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 
@@ -24,13 +25,18 @@ const (
 	// annotationVersion tells the pods of each template apart.
 	annotationVersion = "pace.test/version"
 	milliCPUOfPod     = 10
+	minReadySeconds   = 5
 )
 
-func appSelector() *metav1.LabelSelector {
-	return &metav1.LabelSelector{MatchLabels: map[string]string{"app": app}}
+func selectorOf(workload string) *metav1.LabelSelector {
+	return &metav1.LabelSelector{MatchLabels: map[string]string{"app": workload}}
 }
 
-func (s *side) meta() metav1.ObjectMeta { return metav1.ObjectMeta{Namespace: s.stage.Name, Name: app} }
+func objectMeta(namespace, name string) metav1.ObjectMeta {
+	return metav1.ObjectMeta{Namespace: namespace, Name: name}
+}
+
+func (s *side) meta() metav1.ObjectMeta { return objectMeta(s.stage.Name, app) }
 
 // objects returns all that a side begins with, the workload last.
 func (s *side) objects() (all []client.Object) {
@@ -38,26 +44,19 @@ func (s *side) objects() (all []client.Object) {
 		all = append(all, s.quota(s.history.Replicas))
 	}
 	if s.history.Has(history.DisruptionBudget) {
-		spec := policyv1.PodDisruptionBudgetSpec{Selector: appSelector(), MaxUnavailable: new(intstr.FromInt(1))}
+		spec := policyv1.PodDisruptionBudgetSpec{Selector: selectorOf(app), MaxUnavailable: new(intstr.FromInt(1))}
 		all = append(all, &policyv1.PodDisruptionBudget{ObjectMeta: s.meta(), Spec: spec})
 	}
 	switch {
 	case !s.history.Has(history.Volume):
 	case s.history.Kind.IsStatefulSet():
 		for i := range s.history.MostReplicas() {
-			all = append(all, s.localVolume(fmt.Sprintf("%s-%s-%d", app, app, i), s.nodes()[i%history.Nodes]))
+			all = append(all, s.localVolume(fmt.Sprintf("%s-%s-%d", app, app, i), s.nodes[i%history.Nodes]))
 		}
 	default:
-		all = append(all, s.localVolume(app, s.nodes()[0]), s.claim())
+		all = append(all, s.localVolume(app, s.nodes[0]), s.claim())
 	}
 	return append(all, s.workload())
-}
-
-func (s *side) nodes() (names []string) {
-	for _, n := range s.stage.Cluster.Nodes() {
-		names = append(names, n.Name())
-	}
-	return names
 }
 
 func onNodes(names ...string) *corev1.NodeSelector {
@@ -105,9 +104,26 @@ func (s *side) workload() client.Object {
 		return s.daemonSet()
 	}
 	return &appsv1.Deployment{ObjectMeta: s.meta(), Spec: appsv1.DeploymentSpec{
-		Replicas: new(int32(s.wanted.replicas)), Selector: appSelector(), Template: s.template(),
-		Strategy: strategyOf(s.history.Kind), Paused: s.wanted.paused,
+		Replicas: new(int32(s.wanted.replicas)), Selector: selectorOf(app), Template: s.template(),
+		Strategy: strategyOf(s.history.Kind), Paused: s.wanted.paused, MinReadySeconds: s.minReady(),
 	}}
+}
+
+func (s *side) minReady() int32 {
+	if s.history.Has(history.MinReady) {
+		return minReadySeconds
+	}
+	return 0
+}
+
+func templateOf(workload client.Object) *corev1.PodTemplateSpec {
+	switch w := workload.(type) {
+	case *appsv1.StatefulSet:
+		return &w.Spec.Template
+	case *appsv1.DaemonSet:
+		return &w.Spec.Template
+	}
+	return &workload.(*appsv1.Deployment).Spec.Template
 }
 
 func strategyOf(kind history.Kind) appsv1.DeploymentStrategy {
@@ -120,18 +136,32 @@ func strategyOf(kind history.Kind) appsv1.DeploymentStrategy {
 		history.NoSurge:        rolling("0", "1"),
 		history.NoSurgeHalf:    rolling("0", "50%"),
 		history.AllUnavailable: rolling("1", "100%"),
-		history.Rolling:        rolling("25%", "25%"),
+		history.Rolling:        {},
 		history.SurgeOnly:      rolling("1", "0"),
 	}[kind]
 }
 
 func (s *side) statefulSet() *appsv1.StatefulSet {
-	spec := appsv1.StatefulSetSpec{Replicas: new(int32(s.wanted.replicas)), Selector: appSelector(), Template: s.template()}
+	spec := appsv1.StatefulSetSpec{Replicas: new(int32(s.wanted.replicas)), Selector: selectorOf(app), Template: s.template(), MinReadySeconds: s.minReady()}
 	switch s.history.Kind {
 	case history.Parallel:
 		spec.PodManagementPolicy = appsv1.ParallelPodManagement
 	case history.OnDelete:
 		spec.UpdateStrategy.Type = appsv1.OnDeleteStatefulSetStrategyType
+	case history.RecreateSet:
+		spec.UpdateStrategy.Type = appsv1.RecreateStatefulSetStrategyType
+	}
+	if s.history.Has(history.BareStrategy) {
+		spec.UpdateStrategy.Type = appsv1.RollingUpdateStatefulSetStrategyType
+	}
+	if s.history.Has(history.Partition, history.MaxUnavailable) {
+		spec.UpdateStrategy.RollingUpdate = &appsv1.RollingUpdateStatefulSetStrategy{}
+	}
+	if s.history.Has(history.Partition) {
+		spec.UpdateStrategy.RollingUpdate.Partition = new(s.wanted.partition)
+	}
+	if s.history.Has(history.MaxUnavailable) {
+		spec.UpdateStrategy.RollingUpdate.MaxUnavailable = new(intstr.FromInt(2))
 	}
 	if s.history.Has(history.Volume) {
 		spec.VolumeClaimTemplates = []corev1.PersistentVolumeClaim{*s.claim()}
@@ -141,10 +171,13 @@ func (s *side) statefulSet() *appsv1.StatefulSet {
 }
 
 func (s *side) daemonSet() *appsv1.DaemonSet {
-	spec := appsv1.DaemonSetSpec{Selector: appSelector(), Template: s.template()}
-	spec.Template.Spec.Affinity.NodeAffinity = &corev1.NodeAffinity{RequiredDuringSchedulingIgnoredDuringExecution: onNodes(s.nodes()[:s.wanted.replicas]...)}
+	spec := appsv1.DaemonSetSpec{Selector: selectorOf(app), Template: s.template(), MinReadySeconds: s.minReady()}
+	spec.Template.Spec.Affinity.NodeAffinity = &corev1.NodeAffinity{RequiredDuringSchedulingIgnoredDuringExecution: onNodes(s.nodes[:s.wanted.replicas]...)}
 	if s.history.Kind == history.DaemonSetSurge {
 		spec.UpdateStrategy.RollingUpdate = &appsv1.RollingUpdateDaemonSet{MaxSurge: new(intstr.FromInt(1)), MaxUnavailable: new(intstr.FromInt(0))}
+	}
+	if s.history.Has(history.MaxUnavailable) {
+		spec.UpdateStrategy.RollingUpdate = &appsv1.RollingUpdateDaemonSet{MaxUnavailable: new(intstr.FromInt(2))}
 	}
 	return &appsv1.DaemonSet{ObjectMeta: s.meta(), Spec: spec}
 }
@@ -153,13 +186,26 @@ func requestsCPU(milli int64) corev1.ResourceRequirements {
 	return corev1.ResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceCPU: *resource.NewMilliQuantity(milli, resource.DecimalSI)}}
 }
 
+// podSpec returns what the pods of all workloads have in common.
+func (s *side) podSpec(image string) corev1.PodSpec {
+	spec := corev1.PodSpec{
+		AutomountServiceAccountToken: new(false),
+		Affinity:                     &corev1.Affinity{},
+		Containers:                   []corev1.Container{{Name: app, Image: image, Resources: requestsCPU(milliCPUOfPod)}},
+	}
+	if len(s.cluster.Nodes()) > len(s.nodes) {
+		spec.Affinity.NodeAffinity = &corev1.NodeAffinity{RequiredDuringSchedulingIgnoredDuringExecution: onNodes(s.nodes...)}
+	}
+	return spec
+}
+
 func (s *side) template() corev1.PodTemplateSpec {
 	stop := int64(s.history.Stop.Seconds())
-	spec := corev1.PodSpec{
-		TerminationGracePeriodSeconds: new(stop + corev1.DefaultTerminationGracePeriodSeconds),
-		AutomountServiceAccountToken:  new(false),
-		Affinity:                      &corev1.Affinity{},
-		Containers:                    []corev1.Container{{Name: app, Image: s.wanted.version.image, Resources: requestsCPU(milliCPUOfPod)}},
+	spec := s.podSpec(s.wanted.version.image)
+	spec.ServiceAccountName = cmp.Or(s.wanted.version.account, "default") // without a name, a patch would keep the deprecated serviceAccount
+	spec.TerminationGracePeriodSeconds = new(stop + corev1.DefaultTerminationGracePeriodSeconds)
+	if s.history.Does(history.Unready, history.UnreadyOther) {
+		spec.ReadinessGates = []corev1.PodReadinessGate{{ConditionType: readinessGate}}
 	}
 	if stop > 0 {
 		spec.Containers[0].Lifecycle = &corev1.Lifecycle{PreStop: &corev1.LifecycleHandler{Sleep: &corev1.SleepAction{Seconds: stop}}}
@@ -168,7 +214,7 @@ func (s *side) template() corev1.PodTemplateSpec {
 		s.addTrait(&spec, trait)
 	}
 	annotations := map[string]string{annotationVersion: strconv.Itoa(s.wanted.version.number)}
-	return corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: appSelector().MatchLabels, Annotations: annotations}, Spec: spec}
+	return corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: selectorOf(app).MatchLabels, Annotations: annotations}, Spec: spec}
 }
 
 func (s *side) addTrait(spec *corev1.PodSpec, trait history.Trait) {
@@ -179,20 +225,35 @@ func (s *side) addTrait(spec *corev1.PodSpec, trait history.Trait) {
 		ready := corev1.ProbeHandler{HTTPGet: &corev1.HTTPGetAction{Path: "/readyz", Port: intstr.FromInt(8080)}}
 		container.StartupProbe = &corev1.Probe{ProbeHandler: ready, PeriodSeconds: 1, FailureThreshold: 120}
 	case history.Sidecar:
-		spec.InitContainers = []corev1.Container{{
+		spec.InitContainers = append(spec.InitContainers, corev1.Container{
 			Name: "sidecar", Image: stage.Unmetered, Resources: requestsCPU(0), RestartPolicy: new(corev1.ContainerRestartPolicyAlways),
-		}}
+		})
+	case history.InitContainer:
+		first := corev1.Container{Name: "init", Image: container.Image, Args: []string{"-exit-after=1ms"}, Resources: requestsCPU(0)}
+		if s.history.Has(history.Always) {
+			first.ImagePullPolicy = corev1.PullAlways
+		}
+		spec.InitContainers = append(spec.InitContainers, first)
+	case history.MatchLabelKeys:
+		revision := appsv1.DefaultDeploymentUniqueLabelKey
+		if s.history.Kind.IsStatefulSet() {
+			revision = appsv1.ControllerRevisionHashLabelKey
+		}
+		spec.TopologySpreadConstraints = append(spec.TopologySpreadConstraints, corev1.TopologySpreadConstraint{
+			MaxSkew: 1, TopologyKey: corev1.LabelHostname, WhenUnsatisfiable: corev1.ScheduleAnyway, LabelSelector: selectorOf(app),
+			MatchLabelKeys: []string{revision},
+		})
 	case history.PullSecret:
 		spec.ImagePullSecrets = []corev1.LocalObjectReference{{Name: s.stage.Name}}
 	case history.Always:
 		container.ImagePullPolicy = corev1.PullAlways
 	case history.AntiAffinity:
-		terms := []corev1.PodAffinityTerm{{TopologyKey: corev1.LabelHostname, LabelSelector: appSelector()}}
+		terms := []corev1.PodAffinityTerm{{TopologyKey: corev1.LabelHostname, LabelSelector: selectorOf(app)}}
 		spec.Affinity.PodAntiAffinity = &corev1.PodAntiAffinity{RequiredDuringSchedulingIgnoredDuringExecution: terms}
 	case history.HardSpread:
-		spec.TopologySpreadConstraints = []corev1.TopologySpreadConstraint{{
-			MaxSkew: 1, TopologyKey: corev1.LabelHostname, WhenUnsatisfiable: corev1.DoNotSchedule, LabelSelector: appSelector(),
-		}}
+		spec.TopologySpreadConstraints = append(spec.TopologySpreadConstraints, corev1.TopologySpreadConstraint{
+			MaxSkew: 1, TopologyKey: corev1.LabelHostname, WhenUnsatisfiable: corev1.DoNotSchedule, LabelSelector: selectorOf(app),
+		})
 	case history.HostPort:
 		container.Ports = []corev1.ContainerPort{{ContainerPort: 8080, HostPort: s.hostPort}}
 	case history.Volume:
