@@ -27,6 +27,12 @@ rules:
 - apiGroups: ["", events.k8s.io]
   resources: [events]
   verbs: [create, patch]
+# Whether Pace is being removed or scaled to 0, also in an installation without pacing. This rule is not in the Role, because
+# `helm uninstall` deletes that.
+- apiGroups: [apps]
+  resources: [deployments]
+  resourceNames: [pacer-failsafe]
+  verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

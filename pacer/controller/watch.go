@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -32,19 +31,14 @@ func changeOrder() []client.Object {
 	return slices.Concat(karpenterKinds(), watchedKinds(), argoKinds())
 }
 
+// watchedKinds returns an empty object of each kind that every cluster has and that the turn watches.
+func watchedKinds() []client.Object { return permittedKinds(false) }
+
 // permittedKinds returns the [watchedKinds] that the installation may read.
 func permittedKinds(withoutPacing bool) []client.Object {
-	return slices.DeleteFunc(watchedKinds(), func(kind client.Object) bool {
-		_, isJob := kind.(*batchv1.Job)
-		return isJob && withoutPacing
-	})
-}
-
-// watchedKinds returns an empty object of each kind that every cluster has and that the turn watches.
-func watchedKinds() []client.Object {
 	watched := []client.Object{&corev1.Namespace{}, &v1alpha1.PacePolicy{}, &v1alpha1.PullBudget{}}
 	for _, kind := range workload.Kinds() {
-		if kind.Watched {
+		if workload.IsWatched(kind, withoutPacing) {
 			watched = append(watched, kind.Object)
 		}
 	}

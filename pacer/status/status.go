@@ -73,7 +73,7 @@ func Find(ctx context.Context, reader client.Reader, t *tracking.Tracker, owner 
 		return nil, true
 	}
 	switch kind := workload.KindOf(owner.Kind); {
-	case owner.Kind == "Pod", kind.Watched:
+	case owner.Kind == "Pod", t.Watches(kind):
 		object = kind.Object.DeepCopyObject().(client.Object)
 	case owner.Kind == "Node":
 		object = &corev1.Node{}

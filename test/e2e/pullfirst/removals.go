@@ -19,24 +19,23 @@ import (
 // removedWhileFailing removes Pace in each documented way while the API server keeps pods. A corrected release must then end.
 func removedWhileFailing(ctx context.Context, s *stage.Stage, report *suite.Report) error {
 	deleteNamespace := inPaceNamespace("delete", "namespace", v1alpha1.Namespace)
+	scaleToZero := inPaceNamespace("scale", "deploy", "--all", "--replicas=0")
 	for _, way := range []struct {
-		name   string
-		remove []step
+		name    string
+		install step
+		remove  []step
 	}{
-		{"uninstall", []step{inPaceNamespace("pace", "uninstall")}},
-		{"script", []step{scaleController(0), runRemovalScript}},
-		{"scaled", []step{inPaceNamespace("scale", "deploy", "--all", "--replicas=0")}},
-		{"namespace", []step{deleteNamespace}},
+		{"uninstall", installWith(), []step{inPaceNamespace("pace", "uninstall")}},
+		{"script", installWith(), []step{scaleController(0), runRemovalScript}},
+		{"scaled", installWith(), []step{scaleToZero}},
+		{"scaled-small", installWith("--without-pacing"), []step{scaleToZero}},
+		{"namespace", installWith(), []step{deleteNamespace}},
 		// Nobody is left to remove the labels, so the policy must notice by itself.
-		{"dead-namespace", []step{scaleController(0), inPaceNamespace("delete", "clusterrolebinding", "pacer-failsafe"), deleteNamespace}},
-		{"helm", []step{uninstallChart}},
+		{"dead-namespace", installWith(), []step{scaleController(0), inPaceNamespace("delete", "clusterrolebinding", "pacer-failsafe"), deleteNamespace}},
+		{"helm", installChart, []step{uninstallChart}},
 	} {
-		install := installWith()
-		if way.name == "helm" {
-			install = installChart
-		}
 		r := &release{Stage: s, report: report}
-		if err := errors.Join(s.RemoveWithCRDs(ctx), install(ctx, r)); err != nil {
+		if err := errors.Join(s.RemoveWithCRDs(ctx), way.install(ctx, r)); err != nil {
 			return err
 		}
 		own, err := s.New(ctx, s.Name+"-"+way.name, stage.Options{Unlimited: true, NoBudget: true})

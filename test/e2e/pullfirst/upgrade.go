@@ -41,10 +41,25 @@ func upgradedMidHold(ctx context.Context, s *stage.Stage, earlier ground.Earlier
 	if err != nil {
 		return err
 	}
+	after.Delete(newFailsafePermissions()...)
+	before.Delete(newFailsafePermissions()...)
 	if !after.Equal(before) {
 		return fmt.Errorf("the upgrade added %q, and removed %q", sets.List(after.Difference(before)), sets.List(before.Difference(after)))
 	}
 	return r.take(ctx, keptByPolicy, push(missingTag), ends)
+}
+
+// newFailsafePermissions returns the facts that an upgrade may add, because the failsafe cannot end every hold without them.
+func newFailsafePermissions() []string {
+	return []string{
+		factOf("failsafe", "deployments.apps [] [pacer-failsafe] [get]"),
+	}
+}
+
+// factOf returns a line of kubectl's output in a form that does not depend on the order of its verbs, which varies.
+func factOf(name, line string) string {
+	words := strings.Fields(strings.NewReplacer("[", " ", "]", " ").Replace(line))
+	return fmt.Sprint(name, slices.Sorted(slices.Values(words)))
 }
 
 // permissionsAndHolds returns a line for each permission of Pace, for the namespaces of each webhook, and for each kept pod.
@@ -60,9 +75,8 @@ func (r *release) permissionsAndHolds(ctx context.Context) (sets.Set[string], er
 		if err := said.Tells(0); err != nil {
 			return nil, err
 		}
-		for line := range strings.Lines(said.Stdout) { // the order of verbs varies
-			words := strings.Fields(strings.NewReplacer("[", " ", "]", " ").Replace(line))
-			facts.Insert(fmt.Sprint(name, slices.Sorted(slices.Values(words))))
+		for line := range strings.Lines(said.Stdout) {
+			facts.Insert(factOf(name, line))
 		}
 	}
 	pods, err := r.Pods(ctx, "")
