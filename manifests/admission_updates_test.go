@@ -60,7 +60,7 @@ func (u update) requests() map[request]bool {
 	add(otherUser, false, true)
 	add(controllerUser, true, u.allowed >= controllerOptedIn)
 	add(controllerUser, false, u.allowed >= controllerAnywhere)
-	if u.subresource == "" { // RBAC lets the failsafe write no status
+	if _, isPod := u.old.(*corev1.Pod); isPod || u.subresource == "" { // RBAC lets the failsafe write no other status
 		add(failsafeUser, true, u.allowed == bothAnywhere)
 		add(failsafeUser, false, u.allowed == bothAnywhere)
 	}
@@ -146,6 +146,7 @@ func podUpdates() map[string]update {
 		"large pod released":               change(bothAnywhere, shop.Pod(0, large), lift),
 		"large pod nominated":              changeStatus(controllerAnywhere, shop.Pod(0, large), nominate),
 		"image of a large pod":             change(nobody, shop.Pod(0, large), lift, image),
+		"kept pod freed by its status":     changeStatus(bothAnywhere, podOfFailingHold(), lift),
 		"pod placed":                       change(controllerAnywhere, shop.Pod(0), place),
 		"pod nominated":                    changeStatus(controllerAnywhere, shop.Pod(0), nominate),
 		"pod no longer nominated":          changeStatus(controllerAnywhere, shop.Pod(0, nominate), func(p pod) { gate.Nominate(p, "") }),

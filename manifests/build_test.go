@@ -183,7 +183,7 @@ func TestControllerWritesLittle(t *testing.T) {
 func TestFailsafeWritesLess(t *testing.T) {
 	t.Parallel()
 	want := []string{
-		"create events", "patch deployments", "patch events", "patch jobs", "patch nodes", "patch pods",
+		"create events", "patch deployments", "patch events", "patch jobs", "patch nodes", "patch pods", "patch pods/status",
 		"pullpace-system create leases", "pullpace-system update leases",
 	}
 	if diff := cmp.Diff(want, writes(t, "pacer-failsafe")); diff != "" {

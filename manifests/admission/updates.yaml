@@ -166,6 +166,9 @@ spec:
   - message: "Pace may not change the spec of this kind."
     expression: "variables.kind in ['Pod', 'Deployment', 'Job', 'Node', 'NodePool'] || size(variables.spec) == 0"
 
+  # The failsafe uses pods/status only to remove labels and annotations.
+  - message: "Only the controller may change the status of an object."
+    expression: "variables.byController || size(variables.status) == 0"
   # After a release, the controller sets its condition to False, even if the namespace has opted out by then.
   - message: "In the status of a pod, Pace may change only its own condition, and request or nominate a node for a pod that it holds."
     expression: >-

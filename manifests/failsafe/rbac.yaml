@@ -33,6 +33,10 @@ rules:
   resources: [deployments]
   resourceNames: [pacer-failsafe]
   verbs: [get]
+# Remove the marks of a running pod whose update is rejected. pacer-updates denies the failsafe any change of the status itself.
+- apiGroups: [""]
+  resources: [pods/status]
+  verbs: [patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

@@ -1,14 +1,21 @@
 package failsafe
 
 import (
+	"context"
+	"errors"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/test/shop"
 )
 
 // kept makes a pod a running one whose deletion is held.
@@ -74,6 +81,48 @@ func TestAPodThatTheAPIServerKeepsIsFreedLastButInTimeForACorrectedRelease(t *te
 	b.pass(20*time.Second, false)
 	if after := b.onlyPod(); after.Labels[v1alpha1.LabelFailing]+after.Labels[v1alpha1.LabelHeld] != "" {
 		t.Errorf("the pod still has the labels %v", after.Labels)
+	}
+}
+
+var rejected = apierrors.NewBadRequest(`admission webhook "policy" denied the request`)
+
+// rejectUpdatesOf fails each update of a pod, but not that of its status. With [context.DeadlineExceeded], the update hangs.
+func (b *bench) rejectUpdatesOf(name string, cause error) {
+	stored := b.client
+	b.client = interceptor.NewClient(stored, interceptor.Funcs{
+		Patch: func(ctx context.Context, c client.WithWatch, o client.Object, p client.Patch, opts ...client.PatchOption) error {
+			if o.GetName() != name {
+				return c.Patch(ctx, o, p, opts...)
+			}
+			if errors.Is(cause, context.DeadlineExceeded) {
+				<-ctx.Done()
+			}
+			return cause
+		},
+		SubResourcePatch: shop.StatusTakesMetadata,
+	})
+	b.f.client = b.client
+}
+
+func TestAKeptPodIsFreedInTimeAlthoughAWebhookStopsItsUpdates(t *testing.T) {
+	t.Parallel()
+	for name, cause := range map[string]error{
+		"rejected": rejected,
+		"down":     apierrors.NewInternalError(errors.New("failed calling webhook")),
+		"hangs":    context.DeadlineExceeded,
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				running := pod(0, time.Second, keptByPolicy)
+				b := makeBench(t, running)
+				b.rejectUpdatesOf(running.Name, cause)
+				b.pass(time.Minute, true)
+				b.pass(v1alpha1.FailsafeAfter+failingGrace+10*time.Second, false)
+				if after := b.onlyPod(); gate.Kept(after) || gate.KeptByPolicy(after) {
+					t.Errorf("the pod still has the labels %v", after.Labels)
+				}
+			})
+		})
 	}
 }
 

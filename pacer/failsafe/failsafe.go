@@ -28,6 +28,7 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/heartbeat"
+	"github.com/pullpace/pace/pacer/internal/marks"
 )
 
 // These Reasons are in the list of the decision code, which this package does not use.
@@ -49,6 +50,9 @@ const leastSpread = 30 * time.Second
 // freed, and a controller may still be in its back-off after a long outage of the API server. A corrected release continues after
 // 4 minutes, and so has time to end within [v1alpha1.FailsafeWithin].
 const failingGrace = 2 * time.Minute
+
+// markUpdateWithin is [marks.Writer.UpdateWithin]. It is short, because pods are freed one after the other.
+const markUpdateWithin = time.Second
 
 // An object rests after it was freed, until the cache shows that. It rests longer if it could not be freed, except
 // after the first rejection: the second one lets the failsafe replace a pod.
@@ -198,8 +202,7 @@ func (f *Failsafe) free(ctx context.Context, now time.Time, o client.Object, rea
 		f.resting[o.GetUID()] = now.Add(restRefused) // there is no hold on it, only its label
 		return false
 	}
-	patch := client.StrategicMergeFrom(o, client.MergeFromWithOptimisticLock{})
-	err := f.client.Patch(ctx, next, patch, client.FieldOwner(v1alpha1.FieldManager))
+	err := f.write(ctx, o, next)
 	logger := log.FromContext(ctx).WithValues("object", client.ObjectKeyFromObject(o).String(), "reason", reason)
 	switch {
 	case err == nil:
@@ -218,6 +221,16 @@ func (f *Failsafe) free(ctx context.Context, now time.Time, o client.Object, rea
 		}
 	}
 	return err == nil
+}
+
+// write stores an object without its hold. A running pod has only marks to lose, which needs no update of the pod itself.
+func (f *Failsafe) write(ctx context.Context, before, next client.Object) error {
+	if pod, isPod := before.(*corev1.Pod); isPod && !gate.Gated(pod) {
+		writer := marks.Writer{Pods: f.client, Status: f.client.Status(), UpdateWithin: markUpdateWithin}
+		return writer.Write(ctx, pod, next.(*corev1.Pod), client.MergeFromWithOptimisticLock{})
+	}
+	patch := client.StrategicMergeFrom(before, client.MergeFromWithOptimisticLock{})
+	return f.client.Patch(ctx, next, patch, client.FieldOwner(v1alpha1.FieldManager))
 }
 
 func why(reason string) string {

@@ -128,6 +128,12 @@ func TestEachInstallationPermitsTheFailsafeToReleaseEverything(t *testing.T) {
 				b.pass(time.Second, true)
 				b.pass(v1alpha1.FailsafeWithin, false)
 			},
+			"updates of running pods are rejected": func(b *bench) {
+				b.rejectUpdatesOf(pod(1, aDay).Name, rejected)
+				b.restrict(roles)
+				b.pass(time.Second, true)
+				b.pass(v1alpha1.FailsafeWithin, false)
+			},
 			"scaled to 0": func(b *bench) {
 				if err := b.client.Create(b.t.Context(), scaledToZero.DeepCopy()); err != nil {
 					b.t.Fatal(err)

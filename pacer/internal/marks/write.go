@@ -1,4 +1,5 @@
-// Package marks stores the marks of held deletions on running pods, for the webhook and the controller. It decides no hold.
+// Package marks stores the marks of held deletions on running pods, for the webhook, the controller and the failsafe.
+// It decides no hold.
 package marks
 
 import (

@@ -192,11 +192,13 @@ func matrix(namespace string, people map[string]subject) []row {
 			{"patch", v1alpha1.Group, "pullbudgets", "hub", ""}, {"create", v1alpha1.Group, "pacepolicies", "", ""},
 		}},
 		// An admission policy limits its deletions to gated pods, which the case threat-model tries.
-		{failsafe, true, []right{{"patch", "", "pods", "", namespace}, {"list", "", "pods", "", ""}, {"delete", "", "pods", "", namespace}}},
+		{failsafe, true, []right{
+			{"patch", "", "pods", "", namespace}, {"patch", "", "pods/status", "", namespace}, {"list", "", "pods", "", ""}, {"delete", "", "pods", "", namespace},
+		}},
 		{failsafe, false, []right{
 			{"get", "", "secrets", "", own}, {"create", "", "pods", "", own}, {"create", "", "pods", "", namespace}, {"create", "", "pods/eviction", "", namespace},
 			{"deletecollection", "", "pods", "", namespace},
-			{"patch", "", "pods/status", "", namespace}, {"patch", "admissionregistration.k8s.io", hooks, "pacer", ""},
+			{"patch", "", "nodes/status", "", ""}, {"patch", "admissionregistration.k8s.io", hooks, "pacer", ""},
 			{"patch", v1alpha1.Group, "pullbudgets/status", "hub", ""}, {"get", "", "secrets", "", namespace}, {"create", "", "pods/exec", "", namespace},
 			{"update", "coordination.k8s.io", "leases", "pullpace-turn", own},
 		}},

@@ -53,6 +53,7 @@ func upgradedMidHold(ctx context.Context, s *stage.Stage, earlier ground.Earlier
 func newFailsafePermissions() []string {
 	return []string{
 		factOf("failsafe", "deployments.apps [] [pacer-failsafe] [get]"),
+		factOf("failsafe", "pods/status [] [] [patch]"),
 	}
 }
 

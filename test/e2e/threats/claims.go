@@ -188,6 +188,8 @@ func (t *targets) claimsOfFailsafe() []claim {
 		cannot("start a hold, even on a node or in a namespace that is opted in",
 			append(holds(t.in), patch(t.node, holdMarks), patch(t.node, `{"spec":{"taints":[{"key":"pullpace.dev/held","effect":"NoSchedule"}]}}`))...),
 		cannot("create or evict a pod", t.prePull(unchanged), t.pullFirst(t.in, unchanged), evict(t.in.pod), evict(t.heldPod)),
+		cannot("change the status of a pod",
+			patchStatus(t.heldPod, `{"status":{"conditions":[{"type":"pullpace.dev/Held","status":"True","reason":"Other"}]}}`)),
 		cannot("delete a pod, unless it has Pace's scheduling gate and a ReplicaSet, StatefulSet or Job replaces it",
 			remove(t.in.pod), remove(t.out.pod), remove(t.ownedPod), remove(t.heldBarePod)),
 		cannot("read the Secrets in `pullpace-system`", readOwnSecret()),
