@@ -140,7 +140,17 @@ func (w *parts) LaterImages(id WorkloadID, revision int32) (images []ImageID) {
 
 // AlwaysPulls reports whether a container of a workload's revision has an image with imagePullPolicy Always.
 func (w *parts) AlwaysPulls(id WorkloadID, revision int32, image ImageID) bool {
-	return slices.ContainsFunc(w.workloads[id].sets[revision].containers, func(c container) bool { return c.always && c.image.id == image })
+	return w.AlwaysPulling(id, revision, image) > 0
+}
+
+// AlwaysPulling returns how many containers of a workload's revision have an image with imagePullPolicy Always.
+func (w *parts) AlwaysPulling(id WorkloadID, revision int32, image ImageID) (containers int) {
+	for _, c := range w.workloads[id].sets[revision].containers {
+		if c.always && c.image.id == image {
+			containers++
+		}
+	}
+	return containers
 }
 
 // Ready returns how many pods of a workload's revision are Ready.

@@ -109,6 +109,37 @@ func TestStartsCountAgainstAKnownLimitOnRequests(t *testing.T) {
 	}
 }
 
+// withInitContainers returns the edits that give each pod of that scenario two init containers of its own image.
+func withInitContainers() []string {
+	const container = "{image: exec, imagePullPolicy: Always, runs: {constant: 1s}}"
+	const end = "imagePullPolicy: Always}\n"
+	const withInit = "imagePullPolicy: Always, initContainers: [" + container + ", " + container + "]}\n"
+	return []string{end, withInit, end, withInit}
+}
+
+// A burst has 200 pods with 3 containers, each of which sends 2 requests. A window of 120 takes 20 pods, so the last pods start after 9
+// windows. Pace adds up to 10 s to each, in which it does not know yet that the requests were sent.
+func TestEachContainerCountsAgainstAKnownLimitOnRequests(t *testing.T) {
+	t.Parallel()
+	const limiter = "type: RollingLog, limit: 121, window: 1m, counts: Request, headers: false" // one is for Pace's lookup of the image
+	declared := withLimit("source: Fixed, counts: Requests, pulls: 120, window: 1m")
+	out := play(t, edited(t, alwaysCase, append(withInitContainers(), requestBucket, limiter, endOfCase, declared)...), "pace")
+	const latest = 9 * 70 * time.Second
+	if first, second := bursts(t, out); max(first, second) > latest || out.Throttled > 0 {
+		t.Errorf("the bursts take %v and %v with %d answers of 429, want at most %v and none", first, second, out.Throttled, latest)
+	}
+}
+
+// The bucket needs (1200 - 25) / 5 = 235 s for the requests of a burst. Pace measures the limit in the first burst, and keeps at least
+// 80 % of a rate that was too high. So the second takes at most 235 / 0.8 = 294 s.
+func TestEachContainerCountsAgainstAMeasuredRate(t *testing.T) {
+	t.Parallel()
+	const latest = 294 * time.Second
+	if _, second := bursts(t, play(t, edited(t, alwaysCase, withInitContainers()...), "pace")); second > latest {
+		t.Errorf("the second burst takes %v, want at most %v", second, latest)
+	}
+}
+
 // Pace measures the limit in the first burst. Pods that are spaced by hand, at 2.4 a second, take 89 s. A start that finds the limit is
 // throttled, and may wait for two back-offs, which are 30 s.
 func TestStartsAreSpacedByAMeasuredRate(t *testing.T) {

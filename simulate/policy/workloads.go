@@ -286,7 +286,9 @@ func (l *workloads) uses(w *workload, revision int32) []engine.ImageUse {
 	images := l.world.Images(w.id, revision)
 	uses := l.registries.uses(images)
 	for i, image := range images {
-		uses[i].Always = l.world.AlwaysPulls(w.id, revision, image)
+		containers := l.world.AlwaysPulling(w.id, revision, image)
+		uses[i].Always = containers > 0
+		uses[i].Repeats = max(0, containers-1)
 	}
 	return uses
 }

@@ -64,7 +64,7 @@ const (
 	WhyNewNodes  = "nodes may be added for these pods, and pull it"
 )
 
-const whyEachStart = "the registry limits requests, and each pod with imagePullPolicy Always sends some, even on a node that has the image"
+const whyEachStart = "each container with imagePullPolicy Always sends requests that the registry counts, even on a node that has the image"
 
 // takeCensus counts the nodes that the pods may use: for each image and account, in the order of the images in the pod.
 func (in ToPrice) takeCensus(nodes []*fleetNode) (all []census) {

@@ -434,7 +434,7 @@ func (q *quoting) imageUse(pull inspect.Pull, spec *corev1.PodSpec, labels map[s
 			q.addAccount(b, group, pull.Host)
 		}
 	}
-	return engine.ImageUse{Image: pull.Image, Always: pull.Always, Accounts: ruleset.AccountIDs(budgets, q.groups)}
+	return engine.ImageUse{Image: pull.Image, Always: pull.Always, Repeats: pull.Repeats, Accounts: ruleset.AccountIDs(budgets, q.groups)}
 }
 
 // addManifests adds to the question how many manifests the images have, and which are exempt.

@@ -39,6 +39,8 @@ type Pull struct {
 	Host  string     `json:"-"`
 	// Always says that every start asks the registry, even if the node has the image.
 	Always bool `json:"always,omitempty"`
+	// Repeats is how many more times a pod then asks. The kubelet asks for each container with that policy, and not for each image.
+	Repeats int `json:"-"`
 }
 
 // ImageUsers returns all that names an image in a pod: init containers, containers, then image volumes as containers.
@@ -65,7 +67,13 @@ func Pulls(spec *corev1.PodSpec) []Pull {
 		if i < 0 {
 			i, images = len(images), append(images, Pull{Image: image, Host: host})
 		}
-		images[i].Always = images[i].Always || c.ImagePullPolicy == corev1.PullAlways
+		if c.ImagePullPolicy != corev1.PullAlways {
+			continue
+		}
+		if images[i].Always {
+			images[i].Repeats++
+		}
+		images[i].Always = true
 	}
 	return images
 }

@@ -1,8 +1,11 @@
 package inspect
 
 import (
+	"slices"
 	"strings"
 	"testing"
+
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/pullpace/pace/pacer/core"
 )
@@ -62,4 +65,26 @@ func FuzzNormalImage(f *testing.F) {
 			t.Errorf("%q is %q, and that is %q of %q", ref, image, again, sameHost)
 		}
 	})
+}
+
+func TestEachContainerThatAlwaysPullsAsks(t *testing.T) {
+	t.Parallel()
+	spec := &corev1.PodSpec{
+		InitContainers: []corev1.Container{
+			{Image: "acme/web:1", ImagePullPolicy: corev1.PullAlways},
+			{Image: "acme/web:1", ImagePullPolicy: corev1.PullIfNotPresent},
+			{Image: "acme/proxy:1", ImagePullPolicy: corev1.PullIfNotPresent},
+		},
+		Containers: []corev1.Container{
+			{Image: "docker.io/acme/web:1", ImagePullPolicy: corev1.PullAlways},
+			{Image: "acme/proxy:1", ImagePullPolicy: corev1.PullAlways},
+		},
+	}
+	want := []Pull{
+		{Image: "docker.io/acme/web:1", Host: "docker.io", Always: true, Repeats: 1},
+		{Image: "docker.io/acme/proxy:1", Host: "docker.io", Always: true},
+	}
+	if got := Pulls(spec); !slices.Equal(got, want) {
+		t.Errorf("the pulls are %+v, want %+v", got, want)
+	}
 }

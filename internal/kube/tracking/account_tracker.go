@@ -176,7 +176,7 @@ func (t *accountTracker) accountsFor(host string, spec *corev1.PodSpec, namespac
 func (t *accountTracker) imageUses(spec *corev1.PodSpec, namespaceLabels map[string]string) (uses, identified []engine.ImageUse) {
 	for _, image := range inspect.Pulls(spec) {
 		list := t.accountListFor(image.Host, spec, namespaceLabels)
-		uses = append(uses, engine.ImageUse{Image: image.Image, Always: image.Always, Accounts: list.accounts})
+		uses = append(uses, engine.ImageUse{Image: image.Image, Always: image.Always, Repeats: image.Repeats, Accounts: list.accounts})
 		identified = append(identified, engine.ImageUse{Image: image.Image, Always: image.Always, Accounts: list.digest})
 	}
 	return uses, identified

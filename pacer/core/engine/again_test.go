@@ -44,3 +44,39 @@ func TestWhoAsksAgainIsNamed(t *testing.T) {
 		})
 	}
 }
+
+// A pod has three containers of one image with imagePullPolicy Always. The image has two manifests.
+func TestEachContainerIsBookedOnce(t *testing.T) {
+	t.Parallel()
+	onRequests := quota.Settings{Fixed: &quota.Fixed{Pulls: 100, Window: time.Minute, Requests: true}}
+	for name, tc := range map[string]struct {
+		settings   quota.Settings
+		crio, cold bool
+		want       core.Units
+	}{
+		"two HEADs each":                  {settings: onRequests, want: 3 * 2},
+		"a pull, and then two HEADs each": {settings: onRequests, cold: true, want: 7 + 2*2},
+		"a quota of pulls":                {cold: true, want: 2},
+		"a quota of pulls on CRI-O":       {crio: true, want: 3 * 2},
+	} {
+		for _, phases := range [][]PodPhase{{PodBound, PodBound, PodPulled}, {PodPulled}} { // informers may show only the last
+			m := newMachine(100, time.Minute, 1, tc.settings)
+			node := &Node{ID: "n", AlwaysCosts: tc.crio}
+			if !tc.cold {
+				node.Images = []core.Image{"app"}
+			}
+			use := hubUse("app")
+			use.Always = true
+			use.Repeats = 2
+			m.observe(Event{Node: node})
+			m.observe(Event{Shape: &ImageShape{Image: "app", Manifests: 2}})
+			m.observe(Event{Group: &Group{ID: "app", Workload: "Deployment/shop/app", Images: []ImageUse{use}}})
+			for _, phase := range phases {
+				m.observe(Event{Pod: &Pod{ID: "p", Group: "app", Phase: phase, Node: "n", Created: m.now}})
+			}
+			if got := m.engine.Export().Accounts[0].Use; len(got) != 1 || got[0].Units != tc.want {
+				t.Errorf("%s, seen as %v: the use is %+v, want %d units", name, phases, got, tc.want)
+			}
+		}
+	}
+}

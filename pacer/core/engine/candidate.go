@@ -150,10 +150,13 @@ func (c *candidate) startsOf(charge *charge, n int) int {
 	u := charge.start.use
 	node := c.targets.node(c.next)
 	pulls := slices.ContainsFunc(c.nextPulls, func(pull Pull) bool { return pull.Image == u.image })
-	if pulls || u.accountOn(node) != charge.account || (!u.always && u.presentOn(node)) {
+	switch {
+	case u.accountOn(node) != charge.account:
 		return 0
+	case pulls || (!u.always && u.presentOn(node)):
+		return charge.start.repeatsOf(n)
 	}
-	return n
+	return n + charge.start.repeatsOf(n)
 }
 
 // hasStarts reports whether n more pods of a candidate may cause a start that counts against a limit.
@@ -173,7 +176,7 @@ func (c *candidate) plannedStarts(charge *charge, pods int) int {
 	case c.targets == nil || c.noTargets:
 		return charge.startsFor(c.podsAnywhere(), pods)
 	case charge.start.counts() && charge.start.use.always:
-		return max(0, pods-c.targets.plan.Pulls)
+		return max(0, pods-c.targets.plan.Pulls) + charge.start.repeatsOf(pods)
 	}
 	return 0
 }

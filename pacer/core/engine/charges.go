@@ -15,12 +15,12 @@ func (c *charge) pullsFor(earlier, pods int) int {
 	return int(ask.More(earlier, pods))
 }
 
-// startsFor returns how many of that many pods may ask the registry without a pull of their own, after some earlier pods.
+// startsFor returns how often that many pods may ask the registry without a pull of their own, after some earlier pods.
 func (c *charge) startsFor(earlier, pods int) int {
 	if !c.start.counts() {
 		return 0
 	}
-	return pods - c.pullsFor(earlier, pods)
+	return pods - c.pullsFor(earlier, pods) + c.start.repeatsOf(pods)
 }
 
 // appendCharges appends to an empty list what the pods of a group without a node may cost, wherever they land.

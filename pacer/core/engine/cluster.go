@@ -515,6 +515,7 @@ func (c *cluster) resolveUses(images []ImageUse) []use {
 			upTo:      slices.Clip(names[:i+1]),
 			manifests: c.images.manifests(used.Image),
 			always:    used.Always,
+			repeats:   used.Repeats,
 			paced:     len(used.Accounts) > 0,
 			nodes:     c.nodes.imageNodes[used.Image],
 		}

@@ -126,3 +126,20 @@ func TestOnCRIOHeldDeletionsPrePullOnlyIfThatIsCheapOrProvesSomething(t *testing
 		}
 	}
 }
+
+// Each of a pod's three containers sends a GET for the one manifest, so 7 units pay for 2 pods.
+func TestOnCRIOEachContainerThatAlwaysPullsIsPriced(t *testing.T) {
+	t.Parallel()
+	m := onCRIO(7)
+	use := hubUse("web")
+	use.Always = true
+	use.Repeats = 2
+	m.observe(Event{Shape: &ImageShape{Image: "web", Manifests: 1}})
+	m.observe(Event{Group: &Group{ID: "web", Class: core.ClassRollout, Pool: "all", Images: []ImageUse{use}}})
+	for range 12 {
+		m.create("web")
+	}
+	if got := releasedOf(m.decide(), "web"); got != 2 {
+		t.Errorf("%d pods go, want 2", got)
+	}
+}

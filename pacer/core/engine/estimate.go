@@ -53,14 +53,15 @@ func (e *estimate) update(c *cluster, now time.Time) {
 			sum.onNewNodes += ask.OnNewNodes(anywhere + ungatedPods)
 			sum.pulls += inbound + charge.pullsFor(0, anywhere+ungatedPods)
 			if charge.start.counts() {
-				sum.addStarts(charge, max(0, g.inboundPods()-inbound), anywhere, ungatedPods)
+				placed := max(0, g.inboundPods()-inbound) + charge.start.repeatsOf(g.inboundPods())
+				sum.addStarts(charge, placed, anywhere, ungatedPods)
 			}
 		}
 	}
 }
 
-// addStarts adds the starts of pods that are on their way to a node and begin no pull there, of released pods that may land anywhere, and
-// of pods that were never held.
+// addStarts adds the placed starts, which are those of pods on their way to a node. It also adds the starts of released pods that may land
+// anywhere, and of pods that were never held.
 func (e *accountEstimate) addStarts(c *charge, placed, anywhere, ungatedPods int) {
 	released := c.startsFor(0, anywhere)
 	if c.start.use.always {

@@ -222,6 +222,8 @@ type ImageUse struct {
 	// Accounts are in order of preference; empty: no budget paces the image.
 	Accounts []core.AccountID `json:"accounts,omitempty"`
 	Always   bool             `json:"always,omitempty"` // every start asks the registry (imagePullPolicy Always)
+	// Repeats is how many further containers of each pod have the image with that policy. Each of them asks too.
+	Repeats int `json:"repeats,omitempty"`
 }
 
 // Waves limits how many nodes, zones or egress groups pull for one group at once.

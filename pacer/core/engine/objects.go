@@ -208,6 +208,7 @@ type use struct {
 	upTo      []core.Image    // the group's images up to that one, as a list that pods share
 	manifests int             // how many a cold pull requests
 	always    bool            // every start asks the registry
+	repeats   int             // see ImageUse.Repeats
 	paced     bool            // it names accounts, known or not
 	accounts  []*account      // the known ones, in order of preference
 	pulling   []*pullingNodes // for each of these accounts

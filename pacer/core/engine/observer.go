@@ -289,6 +289,9 @@ func (o *observer) startUnseen(now time.Time, key pullKey, u *use, p *pod) {
 	if o.cluster.replacing || key.account == nil {
 		return
 	}
+	if !reserved && u.repeats > 0 {
+		o.pulls.bookAskedAgain(now, key, p.group.Get(), u.repeats)
+	}
 	if eachPays := u.always && key.node.AlwaysCosts; key.find() != nil && !eachPays {
 		return
 	}
@@ -299,7 +302,9 @@ func (o *observer) startUnseen(now time.Time, key pullKey, u *use, p *pod) {
 	if !u.always {
 		return
 	}
-	key.account.learnFromStart(now, p.group.Get(), reserved)
+	for range 1 + u.repeats {
+		key.account.learnFromStart(now, p.group.Get(), reserved)
+	}
 	if reserved {
 		key.account.hearStart(now, p.boundSince().Time())
 	} else {

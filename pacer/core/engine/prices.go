@@ -75,6 +75,14 @@ func (p prices) startPrice(image core.Image, a *account) core.Units {
 	return units
 }
 
+// askPrice returns what a request costs for an image that the node has: all manifests if the runtime asks with GET, and otherwise a start.
+func (p prices) askPrice(image core.Image, a *account, byGet bool) core.Units {
+	if byGet && !a.ledger.CountsRequests() && !p.cluster.images.isExempt(image, a) {
+		return p.fullPrice(image, a)
+	}
+	return p.startPrice(image, a)
+}
+
 // othersServe reports whether other nodes or a mirror serve an image.
 func (p prices) othersServe(image core.Image, a *account) bool {
 	return p.othersServeFrom(image, a) <= p.now

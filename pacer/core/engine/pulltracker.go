@@ -102,28 +102,45 @@ func (t *pullTracker) book(now time.Time, running *pull, succeeded bool) {
 	t.bookJoiners(now, running, claim)
 }
 
-// expectStart reserves the start of a bound pod from an image that its node has, or pulls for another pod. On CRI-O each such
-// request is a pull, and is booked as one.
+// expectStart reserves the starts of a bound pod from an image.
 func (t *pullTracker) expectStart(now time.Time, key pullKey, u *use, p *pod) {
 	a := key.account
-	if a == nil || key.node.AlwaysCosts || t.startOf(p, u.image) >= 0 || p.failureOf(u.image) != nil {
+	if a == nil || t.startOf(p, u.image) >= 0 || p.failureOf(u.image) != nil {
 		return
 	}
-	running := key.find()
-	if (running == nil && !u.always) || (running != nil && running.pods[0] == p) {
+	starts := u.repeats
+	if beginsWithStart(key, u, p) {
+		starts++
+	}
+	if starts == 0 {
 		return
 	}
 	g := p.group.Get()
-	charge := t.cluster.pricesAt(now).startChargeOf(g, u, a)
+	charge := t.cluster.pricesAt(now).startChargeOf(g, u, a, key.node.AlwaysCosts)
 	if !charge.counts() {
 		return
 	}
 	start := reservedStart{image: u.image, account: a, claimID: t.newClaimID(key)}
 	t.starts[p] = append(t.starts[p], start)
-	a.ledger.Set(now, start.claimID, quota.Claim{Units: charge.price, Ungated: !p.wasReleased(), By: g.Workload, Again: u.always, Start: true})
+	units := core.Units(starts) * charge.price
+	a.ledger.Set(now, start.claimID, quota.Claim{Units: units, Ungated: !p.wasReleased(), By: g.Workload, Again: u.always, Start: true})
 	if charge.measured && !t.cluster.replacing {
-		a.startRate.Take(now)
+		for range starts {
+			a.startRate.Take(now)
+		}
 	}
+}
+
+// beginsWithStart reports whether a pod asks for an image that its node has, or pulls for another pod. On CRI-O that request is a
+// pull, and is booked as one.
+func beginsWithStart(key pullKey, u *use, p *pod) bool {
+	if key.node.AlwaysCosts {
+		return false
+	}
+	if running := key.find(); running != nil {
+		return running.pods[0] != p
+	}
+	return u.always
 }
 
 // startOf returns the index of the start that is reserved for an image of a pod, or -1.
@@ -359,19 +376,11 @@ func (t *pullTracker) observeAgain(now time.Time, again AskedAgain) {
 	}
 }
 
-// bookAskedAgain books what a request costs for an image that is there: all manifests if the runtime asks with GET,
-// and otherwise a start.
+// bookAskedAgain books that many requests for an image that is there.
 func (t *pullTracker) bookAskedAgain(now time.Time, key pullKey, g *group, times int) {
 	ledger := key.account.ledger
 	claim := quota.Claim{Ungated: true, By: g.Workload, Again: true}
-	switch {
-	case t.cluster.images.isExempt(key.image, key.account):
-	case key.node.AlwaysCosts && !ledger.CountsRequests():
-		claim.Units = t.cluster.pricesAt(now).fullPrice(key.image, key.account)
-	default:
-		claim.Units = t.cluster.pricesAt(now).startPrice(key.image, key.account)
-	}
-	claim.Units *= core.Units(times)
+	claim.Units = core.Units(times) * t.cluster.pricesAt(now).askPrice(key.image, key.account, key.node.AlwaysCosts)
 	if claim.Units > 0 {
 		id := t.newClaimID(key)
 		ledger.Set(now, id, claim)

@@ -46,7 +46,7 @@ type Pulling struct {
 	Alone       int        // how many there might be if the scheduler alone chose the nodes
 	Price       core.Units // the most that one of them costs
 	Sure        bool       // it costs no less
-	ForStarts   core.Units // what pods with imagePullPolicy Always cost beside these pulls, under a limit on requests
+	ForStarts   core.Units // what pods with imagePullPolicy Always cost beside these pulls
 	Exempt      bool       // the rate limit does not apply to the image
 }
 
@@ -162,7 +162,7 @@ func (a *Answer) addRest(t *turn, c *candidate, pods int) {
 			p.Least += rest
 		}
 		if charge.start.counts() && charge.start.use.always {
-			p.ForStarts = core.Units(max(0, pods-p.Most)) * charge.start.price
+			p.ForStarts = core.Units(max(0, pods-p.Most)+charge.start.repeatsOf(pods)) * charge.start.price
 		}
 	}
 }

@@ -12,6 +12,7 @@ import (
 // [startRateConstraint].
 //
 // Example: the limit is 5 requests a second, and each start sends 2. 200 pods with Always take 80 s on nodes that have their image.
+// With two init containers of that image they take 240 s, because the kubelet asks for each container.
 
 // addStarts completes the charges for the images of a group.
 func (p prices) addStarts(charges []charge, g *group) {
@@ -19,7 +20,8 @@ func (p prices) addStarts(charges []charge, g *group) {
 	for i := range charges {
 		c := &charges[i]
 		u := &uses[slices.IndexFunc(uses, func(u use) bool { return u.image == c.ask.Image })]
-		start := p.startChargeOf(g, u, c.account)
+		// On CRI-O, the first request of each pod is charged as a pull. Only its repeats are starts.
+		start := p.startChargeOf(g, u, c.account, c.ask.EachPod && u.repeats > 0)
 		if !start.counts() {
 			continue
 		}
@@ -33,9 +35,9 @@ func (p prices) addStarts(charges []charge, g *group) {
 	}
 }
 
-// startChargeOf returns how a start of a group from an image counts on an account.
-func (p prices) startChargeOf(g *group, u *use, a *account) startCharge {
-	start := startCharge{use: u, price: p.startPrice(u.image, a), measured: u.always && a.startRateApplies(p.now.Time(), g)}
+// startChargeOf returns how a start of a group from an image counts on an account. For byGet, see [prices.askPrice].
+func (p prices) startChargeOf(g *group, u *use, a *account, byGet bool) startCharge {
+	start := startCharge{use: u, price: p.askPrice(u.image, a, byGet), measured: u.always && a.startRateApplies(p.now.Time(), g)}
 	if start.price == 0 && !start.measured {
 		return startCharge{}
 	}
@@ -44,3 +46,6 @@ func (p prices) startChargeOf(g *group, u *use, a *account) startCharge {
 
 // counts reports whether pods may cause starts that count against a limit.
 func (s startCharge) counts() bool { return s.use != nil }
+
+// repeatsOf returns how many starts that many pods cause after their first request for the image, wherever they run.
+func (s startCharge) repeatsOf(pods int) int { return pods * s.use.repeats }

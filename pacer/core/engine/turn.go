@@ -171,7 +171,8 @@ func (t *turn) addDemand(c *candidate, times core.Units) {
 			a.ofPods.Units += units
 			a.ofPods.Pulls += int(units / max(charge.ask.Price, 1))
 			if charge.start.counts() && charge.start.use.always {
-				a.ofStarts += times * core.Units(c.podsWanted()) * charge.start.price
+				starts := c.podsWanted() + charge.start.repeatsOf(c.podsWanted())
+				a.ofStarts += times * core.Units(starts) * charge.start.price
 			}
 		}
 		switch before := c.podsAnywhere(); {
