@@ -9,7 +9,8 @@ import (
 )
 
 // stage is the answer that a pull waits for. Containerd sends HEAD, gets a 401, gets a token, sends HEAD again, and then
-// gets what it lacks. CRI-O gets the manifests instead of the second HEAD, even if it has the image or is pulling it.
+// gets what it lacks. CRI-O gets the manifests instead of the second HEAD, even if it has the image or is pulling it. If it has the
+// image, it gets the config too.
 type stage uint8
 
 const (
@@ -241,7 +242,11 @@ func (p *pull) proceed(w *World) bool {
 		p.node.cache.put(p.image.number + cacheManifest)
 		return p.manifests(w)
 	case stageConfig:
-		p.openLayers(w)
+		if p.node.crio() && p.node.cache.has(p.image.number+cacheWhole) {
+			p.endRepeat(w)
+		} else {
+			p.openLayers(w)
+		}
 	}
 	return false
 }
@@ -282,7 +287,7 @@ func (p *pull) manifests(w *World) bool {
 	crio, cache, number := p.node.crio(), p.node.cache, p.image.number
 	lacksSecond := p.stage != stageMore && (crio || !cache.has(number+cacheManifest))
 	switch {
-	case cache.has(number + cacheWhole):
+	case !crio && cache.has(number+cacheWhole):
 		return p.content(w)
 	case !crio && !cache.has(number+cacheIndex):
 		p.stage = stageFirst
@@ -294,18 +299,24 @@ func (p *pull) manifests(w *World) bool {
 	return true
 }
 
-// content goes on after the manifests. It returns false if the whole image is there, or another pull is getting it.
+// content goes on after the manifests. It returns false if there is no request to send.
 func (p *pull) content(w *World) bool {
+	isThere := p.node.cache.has(p.image.number + cacheWhole)
 	switch {
-	case p.node.cache.has(p.image.number + cacheWhole):
-		p.countRepeat(w)
-		p.finish(w)
+	case isThere && (!p.node.crio() || p.stage == stageJoined):
+		p.endRepeat(w)
 		return false
-	case p.node.crio() && p.join(stageConfig):
+	case !isThere && p.node.crio() && p.join(stageConfig):
 		return false
 	}
 	p.stage = stageConfig
 	return true
+}
+
+// endRepeat ends a pull of an image that the node has.
+func (p *pull) endRepeat(w *World) {
+	p.countRepeat(w)
+	p.finish(w)
 }
 
 func (n *node) crio() bool { return n.pool.spec.Runtime.Type == scenario.CRIO }

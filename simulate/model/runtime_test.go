@@ -39,7 +39,7 @@ func charged(t *testing.T, s *scenario.Spec) []int64 {
 }
 
 // TestWhatAPullAsksFor counts pulls, manifest GETs and requests. Containerd sends HEAD twice, and gets the manifests,
-// config and layers that it lacks. CRI-O gets manifests instead of HEADs, and gets the first one again even if it has
+// config and layers that it lacks. CRI-O gets manifests instead of HEADs, and gets them and the config even if it has
 // the image.
 func TestWhatAPullAsksFor(t *testing.T) {
 	t.Parallel()
@@ -84,7 +84,7 @@ func TestWhatAPullAsksFor(t *testing.T) {
 			crio(s)
 			s.NodePools[0].Warm = []string{"app"}
 			s.Workloads[0].ImagePullPolicy = scenario.Always
-		}, []int64{1, 1, 2}},
+		}, []int64{1, 2, 1 + 2 + 1}},
 	}
 	for name, tc := range tests {
 		t.Run(name, func(t *testing.T) {

@@ -130,6 +130,18 @@ func TestEachContainerCountsAgainstAKnownLimitOnRequests(t *testing.T) {
 	}
 }
 
+// A start on CRI-O requests /v2/, the one manifest and the config. The bucket needs (200 * 3 - 25) / 5 = 115 s for a burst. Pace may add
+// the 14 s that it may add on containerd.
+func TestStartsOnCRIOCountAgainstAKnownLimitOnRequests(t *testing.T) {
+	t.Parallel()
+	declared := withLimit("source: Fixed, counts: Requests, rate: 5, burst: 25")
+	out := play(t, edited(t, alwaysCase, "runtime: {", "runtime: {type: CRI-O, ", endOfCase, declared), "pace")
+	const earliest, latest = 115 * time.Second, 129 * time.Second
+	if first, second := bursts(t, out); min(first, second) < earliest || max(first, second) > latest || out.Throttled > 0 {
+		t.Errorf("the bursts take %v and %v with %d answers of 429, want %v to %v and none", first, second, out.Throttled, earliest, latest)
+	}
+}
+
 // The bucket needs (1200 - 25) / 5 = 235 s for the requests of a burst. Pace measures the limit in the first burst, and keeps at least
 // 80 % of a rate that was too high. So the second takes at most 235 / 0.8 = 294 s.
 func TestEachContainerCountsAgainstAMeasuredRate(t *testing.T) {

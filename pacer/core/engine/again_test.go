@@ -54,10 +54,11 @@ func TestEachContainerIsBookedOnce(t *testing.T) {
 		crio, cold bool
 		want       core.Units
 	}{
-		"two HEADs each":                  {settings: onRequests, want: 3 * 2},
-		"a pull, and then two HEADs each": {settings: onRequests, cold: true, want: 7 + 2*2},
-		"a quota of pulls":                {cold: true, want: 2},
-		"a quota of pulls on CRI-O":       {crio: true, want: 3 * 2},
+		"two HEADs each":                                     {settings: onRequests, want: 3 * 2},
+		"a pull, and then two HEADs each":                    {settings: onRequests, cold: true, want: 7 + 2*2},
+		"on CRI-O, /v2/, both manifests and the config each": {settings: onRequests, crio: true, want: 3 * (1 + 2 + 1)},
+		"a quota of pulls":                                   {cold: true, want: 2},
+		"a quota of pulls on CRI-O":                          {crio: true, want: 3 * 2},
 	} {
 		for _, phases := range [][]PodPhase{{PodBound, PodBound, PodPulled}, {PodPulled}} { // informers may show only the last
 			m := newMachine(100, time.Minute, 1, tc.settings)

@@ -9,6 +9,7 @@ import (
 	"github.com/pullpace/pace/pacer/core/engine/internal/bitset"
 	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
 	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/pacer/core/quota"
 )
 
 // ServedAfter is how long after an image came to its first node the other nodes find it there. Spegel announces it at
@@ -75,12 +76,30 @@ func (p prices) startPrice(image core.Image, a *account) core.Units {
 	return units
 }
 
-// askPrice returns what a request costs for an image that the node has: all manifests if the runtime asks with GET, and otherwise a start.
+// askPrice returns what it costs to ask for an image that the node has. byGet says that the runtime gets the manifests, as CRI-O does. A
+// quota of pulls takes that for a pull.
 func (p prices) askPrice(image core.Image, a *account, byGet bool) core.Units {
-	if byGet && !a.ledger.CountsRequests() && !p.cluster.images.isExempt(image, a) {
+	switch {
+	case !byGet || p.cluster.images.isExempt(image, a):
+		return p.startPrice(image, a)
+	case !a.ledger.CountsRequests():
 		return p.fullPrice(image, a)
+	case a.ledger.Shares():
+		return 0 // as in startPrice
 	}
-	return p.startPrice(image, a)
+	return p.requestsOfStart(image, byGet)
+}
+
+// requestsBesideManifests are the requests for /v2/ and for the config. CRI-O sends both even if it has the image: see
+// docker/docker_client.go and copy/single.go of containers/image.
+const requestsBesideManifests = 2
+
+// requestsOfStart returns how many requests a runtime sends for an image that it has.
+func (p prices) requestsOfStart(image core.Image, byGet bool) core.Units {
+	if byGet {
+		return requestsBesideManifests + core.Units(p.cluster.images.manifests(image))
+	}
+	return quota.RequestsPerStart
 }
 
 // othersServe reports whether other nodes or a mirror serve an image.

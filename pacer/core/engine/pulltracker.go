@@ -91,8 +91,8 @@ func (t *pullTracker) book(now time.Time, running *pull, succeeded bool) {
 		switch {
 		case claim.Shared:
 			claim.Units = a.ledger.PerSharedPull(claim.Host, claim.Manifests)
-		case running.wasPresent && a.ledger.CountsRequests(): // no blob is requested
-			claim.Units = a.ledger.PerStart()
+		case running.wasPresent && a.ledger.CountsRequests(): // no layer is requested
+			claim.Units = t.cluster.pricesAt(now).requestsOfStart(image, running.key.node.AlwaysCosts)
 		}
 		if len(running.pods) > 0 && running.pods[0].group.Get() != nil {
 			claim.By = running.pods[0].group.Get().Workload
