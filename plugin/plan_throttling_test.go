@@ -47,8 +47,9 @@ func TestPlanOffersToDeclareAPublishedLimit(t *testing.T) {
 		"ECR Public": {burstFrom("public.ecr.aws", 30, ""), "--nodes 15 --grow-to 30", "rate: 1/s, burst: 1", "or from nodes in AWS", 30},
 		"ECR Public with credentials": {burstFrom("public.ecr.aws", 300, "imagePullSecrets: [{name: ecr}],"), "--nodes 150 --grow-to 300",
 			"rate: 10/s, burst: 5", "allows 1 pull per second", 40},
-		"GitLab, which counts requests": {burstFrom("registry.gitlab.com", 200, ""), "--nodes 100 --grow-to 200",
-			"counts: Requests, pulls: 500, window: 1m", "2,000 requests per minute per egress IP with credentials", 90},
+		// 2,000 pulls of 5 requests fill two windows of a minute.
+		"ACR, which counts requests": {burstFrom("acme.azurecr.io", 2000, ""), "--nodes 1000 --grow-to 2000",
+			"counts: Requests, pulls: 5000, window: 1m", "Check the number first", 120},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

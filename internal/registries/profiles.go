@@ -184,19 +184,20 @@ var profiles = []Profile{{
 		LayerHosts: []string{"cdn*.quay.io"},
 	},
 }, {
-	Name:       "GitLab.com",
-	Host:       "registry.gitlab.com",
-	Public:     true,
-	Storage:    regexp.MustCompile(`\.gitlab-static\.net$|(?:^|\.)storage\.googleapis\.com$`),
-	Limit:      Limit{Count: 500, Unit: Requests, Window: time.Minute, Per: PerIP},
-	LoginLimit: Limit{Count: 2000, Unit: Requests, Window: time.Minute, Per: PerIP},
+	Name:    "GitLab.com",
+	Host:    "registry.gitlab.com",
+	Public:  true,
+	Storage: regexp.MustCompile(`\.gitlab-static\.net$|(?:^|\.)storage\.googleapis\.com$`),
+	// The published numbers are those of gitlab.com. The handbook shows that requests to the registry bypass what enforces them.
+	LowLimit: true,
 	Sources: []Source{
 		{Title: "limits", URL: "https://docs.gitlab.com/user/gitlab_com/rate_limits/", Date: "2026-12"},
+		{Title: "handbook", URL: "https://handbook.gitlab.com/handbook/engineering/infrastructure/rate-limiting", Date: "2027-01"},
 		{Title: "hosts", URL: "https://docs.gitlab.com/user/gitlab_com/", Date: "2026-12"},
 	},
 	Manual: Manual{
-		Limits:     "60 anonymous requests per hour are announced. 300 failed logins in a minute block the client for 15 minutes.",
-		Throttling: "Headers; 429 `Retry later`; 403 while blocked",
+		Limits:     "No published number, but each pull requests a token from gitlab.com, which allows an IP 500 anonymous requests per minute (60 per hour are announced)",
+		Throttling: "From gitlab.com: 429 `Retry later`, or 403 for 15 minutes after 300 failed logins in a minute",
 		LayerHosts: []string{"cdn.registry.gitlab-static.net", "*.storage.googleapis.com"},
 	},
 }, {

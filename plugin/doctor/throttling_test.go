@@ -207,7 +207,8 @@ func TestAKnownLimitIsOfferedForDeclaration(t *testing.T) {
 		"ECR Public":   {burst(4, ecrPublic, rateExceeded), []string{"declare the published rate limit of public.ecr.aws (1 pull per 1s)", "First check which rate applies", "too low"}, nil},
 		"nodes in AWS": {together(burst(12, ecrPublic, rateExceeded), inAWS), []string{"(10 pulls per 1s)"}, nil},
 		"pull secrets": {burst(12, ecrPublic, rateExceeded, namesSecret), []string{"(10 pulls per 1s)"}, nil},
-		"GitLab":       {burst(60, "registry.gitlab.com", bareGET), []string{"(500 requests per 1m)"}, nil},
+		"requests":     {burst(600, "acme.azurecr.io", bareGET), []string{"(5000 requests per 1m)"}, nil},
+		"GitLab, whose numbers are for another host": {burst(600, "registry.gitlab.com", bareGET), nil, none},
 		"a measured limit": {together(burst(4, "hub.corp", bareGET), measuredAt("hub.corp", 30)),
 			[]string{"declare the measured rate limit of hub.corp (30 pulls per 1m)", "kubectl patch pullbudget found"}, nil},
 		"a small burst measured too little": {together(burst(4, ecrPublic, rateExceeded), measuredAt(ecrPublic, 12)), []string{"(1 pull per 1s)"}, nil},
@@ -262,7 +263,7 @@ func TestFixesAreSimulatedWithTheKnownLimit(t *testing.T) {
 		faster []string
 	}{
 		"published":          {burst(20, ecrPublic, rateExceeded), nil, "1 pull 1", []string{MakeSecret, Mirror, DeclareLimit}},
-		"requests":           {burst(150, "registry.gitlab.com", bareGET), nil, "500 request 60", []string{MakeSecret, Mirror, DeclareLimit}},
+		"requests":           {burst(1500, "acme.azurecr.io", bareGET), nil, "5000 request 60", []string{Mirror, DeclareLimit}},
 		"measured":           {together(burst(40, "hub.corp", bareGET), measuredAt("hub.corp", 10)), nil, "10 pull 60", []string{Mirror, DeclareLimit}},
 		"stated in requests": {burst(40, "quay.io", bareHEAD, pullsAlways), &Limit{Pulls: 20, Window: time.Second, CountsRequests: true}, "20 request 1", []string{Mirror, DeclareLimit}},
 		"stated":             {burst(20, "ghcr.io", ghcrLimit), &Limit{Pulls: 2, Window: time.Second}, "2 pull 1", []string{Mirror, DeclareLimit}},
