@@ -58,10 +58,15 @@ func removable(ctx context.Context, s *scene, r *suite.Report) error {
 }
 
 // outgrown replaces all nodes under such pods while the limit stays near, and lets the workload grow beyond its nodes.
-// Karpenter must add a node for each pod that finds no room, whichever node Pace chose for it.
+// Karpenter must replace the nodes that Pace chose for the first pods, and add a node for each pod that finds no room. Whether Pace
+// chooses nodes for the later pods too depends on the order in which Karpenter works, so their number is only noted.
 func outgrown(ctx context.Context, s *scene, r *suite.Report) error {
-	if _, err := s.shareNodes(ctx); err != nil {
+	first, err := s.shareNodes(ctx)
+	if err != nil {
 		return err
+	}
+	if stage.Count(first, gate.Placed) == 0 {
+		return errors.New("no pod got a node from Pace before the nodes are replaced, so nothing is shown")
 	}
 	s.Host.SetLimit(0, nearLimit)
 	if err := s.AwaitAccount(ctx, "the larger limit to be read", func(a v1alpha1.AccountStatus) bool { return a.Limit == nearLimit }); err != nil {
@@ -84,10 +89,7 @@ func outgrown(ctx context.Context, s *scene, r *suite.Report) error {
 	}
 	r.Note("ready_after", time.Since(began).Round(time.Second))
 	pods, err := s.Pods(ctx, "app")
-	placed := stage.Count(pods, gate.Placed)
-	if r.Note("placed", placed); placed == 0 {
-		err = errors.Join(err, errors.New("no pod got a node from Pace, so nothing is shown"))
-	}
+	r.Note("placed", stage.Count(pods, gate.Placed))
 	return errors.Join(err, s.CheckNoneRefused())
 }
 
