@@ -5,14 +5,15 @@ package cluster
 import (
 	"context"
 	"crypto/rand"
+	"errors"
 	"fmt"
+	"io/fs"
 	"net/netip"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"syscall"
-	"time"
 
 	"github.com/pullpace/pace/test/cluster/cell"
 )
@@ -303,19 +304,37 @@ func newUUID() string {
 	return strings.Join([]string{text[:8], text[8:12], text[12:16], text[16:20], text[20:32]}, "-")
 }
 
-// startRuntime starts containerd and loads the initial images.
+// runtimeBooted is what containerd logs once all its plugins are ready. Its socket answers sooner, while the CRI plugin still recovers the
+// pods of the last boot, and a kubelet exits if it finds the CRI in that state.
+const runtimeBooted = "containerd successfully booted"
+
+// runtimeBoots returns how often containerd has become ready on this node. Its log has all boots.
+func (n *Node) runtimeBoots() (int, error) {
+	log, err := os.ReadFile(n.cluster.logOf(n.options.Name + "-containerd"))
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return 0, fmt.Errorf("reading the log of containerd: %w", err)
+	}
+	return strings.Count(string(log), runtimeBooted), nil
+}
+
+// startRuntime starts containerd, waits until it serves the CRI, and loads the initial images.
 func (n *Node) startRuntime(ctx context.Context) error {
-	err := n.launch(ctx, "containerd", []string{"containerd", "--config", n.path("containerd.toml")},
+	earlier, err := n.runtimeBoots()
+	if err != nil {
+		return err
+	}
+	err = n.launch(ctx, "containerd", []string{"containerd", "--config", n.path("containerd.toml")},
 		[]string{"SSL_CERT_FILE=" + n.cluster.path("trusted.crt")})
 	if err != nil {
 		return err
 	}
 	ready, cancel := context.WithTimeout(ctx, startTimeout)
 	defer cancel()
-	err = n.cluster.waitFor(ready, "containerd of "+n.options.Name, func(ctx context.Context) error {
-		ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
-		defer cancel()
-		_, err := n.ctr(ctx, "version")
+	err = n.cluster.waitFor(ready, "containerd of "+n.options.Name, func(context.Context) error {
+		boots, err := n.runtimeBoots()
+		if err == nil && boots == earlier {
+			return fmt.Errorf("it has not logged %q", runtimeBooted)
+		}
 		return err
 	})
 	if err != nil {

@@ -28,7 +28,7 @@ type process struct {
 
 // launch starts a program in a cell. Its output goes to a log with that name.
 func (c *site) launch(ctx context.Context, host *cell.Cell, name string, args, env []string) (*process, error) {
-	p := &process{name: name, log: filepath.Join(c.logs, name+".log"), cell: host, done: make(chan struct{})}
+	p := &process{name: name, log: c.logOf(name), cell: host, done: make(chan struct{})}
 	if c.options.Frugal {
 		env = append(frugalEnvironment(), env...)
 		args = append(args, c.frugalArgs(args[0])...)
@@ -41,6 +41,9 @@ func (c *site) launch(ctx context.Context, host *cell.Cell, name string, args, e
 	go p.watch()
 	return p, nil
 }
+
+// logOf returns the path of the log of a program.
+func (c *site) logOf(name string) string { return filepath.Join(c.logs, name+".log") }
 
 // environment returns the environment of every process. It has nothing of the caller's, whose
 // proxies and tokens are not for the cluster.
