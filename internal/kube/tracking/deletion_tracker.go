@@ -188,7 +188,7 @@ func (t *deletionTracker) stillApplies(now time.Time, w *trackedWorkload, rollou
 		return false
 	}
 	// A change of the mark wakes the pod's controller, so that must have seen the higher partition or the scale-down.
-	if set, isOrdered := workload.As[workload.Ordered](w.set); isOrdered && set.Counts().Observed && !workload.ReturnsUpdated(w.set, p.ref.Unpack()) {
+	if set, isOrdered := workload.As[workload.Ordered](w.set); isOrdered && set.Counts().Observed && !set.WillUpdate(p.ref.Unpack()) {
 		return false
 	}
 	if p.mark.State == v1alpha1.DeletionReleased && p.mark.Reason == string(pullfirst.ScaledDown) {

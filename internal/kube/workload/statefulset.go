@@ -80,8 +80,9 @@ func (s statefulSet) IsUpdated(pod *corev1.Pod) bool {
 // WillUpdate tells a rollout from a scale-down, which are the two reasons to delete a Ready pod. The revisions in the status do not
 // tell, since the controller writes them after the deletion.
 func (s statefulSet) WillUpdate(pod *corev1.Pod) bool {
-	_, isWanted := s.indexOf(pod)
-	return isWanted && !(s.isObserved() && s.IsUpdated(pod))
+	index, isWanted := s.indexOf(pod)
+	stays := s.IsUpdated(pod) || index < int(s.partition())
+	return isWanted && !(s.isObserved() && stays)
 }
 
 func (s statefulSet) Replaces(old Deleted) (together int, replaces bool) {
@@ -106,10 +107,31 @@ func (s statefulSet) MayWantBack(pod *corev1.Pod, _ SetRevision) bool {
 	return !s.isObserved() && s.WillUpdate(pod)
 }
 
-// ReturnsFromNewestTemplate is false below the partition.
+// ReturnsFromNewestTemplate follows newVersionedStatefulSetPod of Kubernetes.
 func (s statefulSet) ReturnsFromNewestTemplate(_ *appsv1.ReplicaSet, pod *corev1.Pod) bool {
 	index, isWanted := s.indexOf(pod)
-	return isWanted && index >= int(s.partition())
+	return isWanted && (index >= s.firstToReturnUpdated(pod) || s.hasOneRevision())
+}
+
+// firstToReturnUpdated returns the lowest index that gets the newest revision once a pod has gone. That is the partition, unless the
+// strategy is RollingUpdate without further fields: the controller then takes the number of pods that have the current revision.
+//
+// Example: db-0, db-1 and db-2 have it. Without one of them, 2 are left, so only db-2 would return with the newest revision.
+func (s statefulSet) firstToReturnUpdated(gone *corev1.Pod) int {
+	strategy := s.object.Spec.UpdateStrategy
+	if strategy.Type != appsv1.RollingUpdateStatefulSetStrategyType || strategy.RollingUpdate != nil {
+		return int(s.partition())
+	}
+	left := int(s.object.Status.CurrentReplicas)
+	if gone.DeletionTimestamp == nil && gone.Labels[appsv1.StatefulSetRevisionLabel] == s.object.Status.CurrentRevision {
+		left--
+	}
+	return left
+}
+
+// hasOneRevision reports whether the current revision is also the newest.
+func (s statefulSet) hasOneRevision() bool {
+	return s.isObserved() && s.NewestRevision() != "" && s.NewestRevision() == s.object.Status.CurrentRevision
 }
 
 func (s statefulSet) Complete(next, running *corev1.Pod) {
@@ -127,12 +149,9 @@ func (s statefulSet) HasLeftRevision(pod *corev1.Pod) bool {
 	if s.Order() == OnDelete || !s.isObserved() || s.NewestRevision() == "" || revision == "" {
 		return false
 	}
-	// Below a partition, it still uses the revision from before the rollout. So it does for the lower ordinals if the strategy has no
-	// rollingUpdate (newVersionedStatefulSetPod of Kubernetes).
+	// The answer is for all pods of the revision, so it is enough that firstToReturnUpdated may be above 0.
 	usesCurrent := s.object.Spec.UpdateStrategy.RollingUpdate == nil || s.partition() > 0
 	return revision != s.NewestRevision() && (revision != s.object.Status.CurrentRevision || !usesCurrent)
 }
 
-func (s statefulSet) UndoesRollout() bool {
-	return s.isObserved() && s.NewestRevision() != "" && s.NewestRevision() == s.object.Status.CurrentRevision
-}
+func (s statefulSet) UndoesRollout() bool { return s.hasOneRevision() }

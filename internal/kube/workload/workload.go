@@ -47,7 +47,7 @@ type Ordered interface {
 	Set
 	// NewestRevision returns the revision label of its next pods, or "".
 	NewestRevision() string
-	// WillUpdate reports whether it replaces a pod that it deletes.
+	// WillUpdate reports whether its rollout is to replace a pod.
 	WillUpdate(pod *corev1.Pod) bool
 	// HasLeftRevision reports whether it would create no pod of this one's revision any more.
 	HasLeftRevision(pod *corev1.Pod) bool
