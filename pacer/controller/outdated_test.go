@@ -29,3 +29,36 @@ func TestAHoldLastsWhileTheRolloutIsToReplaceItsPod(t *testing.T) {
 	})
 	b.wantStates("below the partition", pods, "")
 }
+
+// The controller of such a StatefulSet asks for db-0 first, and for no other pod while that is denied.
+func TestARecreateStatefulSetKeepsAllPodsUntilAllNodesHavePulled(t *testing.T) {
+	t.Parallel()
+	db := rollingSet()
+	db.Spec.UpdateStrategy.Type = appsv1.RecreateStatefulSetStrategyType
+	pods := []*corev1.Pod{keptPod(db, db, 0, "a"), shop.OutdatedPod(db, 1, "b"), shop.OutdatedPod(db, 2, "c")}
+	scaledAway := shop.OutdatedPod(db, 3, "c")
+	b := pullFirstBench(t, 10, nil, db, pods[0], pods[1], pods[2], scaledAway)
+	b.takeTurns(5)
+	b.wantPullers("after the first denial", "a", "b", "c")
+	b.wantStates("a pod without a replacement", []*corev1.Pod{scaledAway}, "")
+	b.kubelet("a", "")
+	b.kubelet("b", "")
+	b.wantStates("while one node pulls", pods, pulling, pulling, pulling)
+	b.kubelet("c", noSuchTag)
+	b.wantStates("while one node fails", pods, failing, failing, failing)
+	b.wantKeptByPolicy("while one node fails", pods, true, true, true)
+	b.kubelet("c", "")
+	b.wantStates("after the last pull", pods, released, released, released)
+}
+
+func TestARecreateStatefulSetWaitsForNodesThatPullAfterTheFirstHasTheImages(t *testing.T) {
+	t.Parallel()
+	db := rollingSet()
+	db.Spec.UpdateStrategy.Type = appsv1.RecreateStatefulSetStrategyType
+	warm := readyNode("d")
+	warm.Status.Images = []corev1.ContainerImage{{Names: []string{"docker.io/acme/web:v2"}}}
+	pods := []*corev1.Pod{keptPod(db, db, 0, "d"), shop.OutdatedPod(db, 1, "b")}
+	b := pullFirstBench(t, 10, nil, db, warm, pods[0], pods[1])
+	b.takeTurns(5)
+	b.wantStates("while the other node pulls", pods, pulling, pulling)
+}

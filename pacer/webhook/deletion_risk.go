@@ -7,7 +7,6 @@ import (
 	"sync"
 	"time"
 
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
@@ -74,7 +73,7 @@ func (w *Webhook) lacking(ctx context.Context, d ruleset.Deletion, next ruleset.
 		return inspect.Pulls(next.Spec)
 	}
 	nodes := []string{d.Node.Name}
-	if deployment, isDeployment := d.Workload.(*appsv1.Deployment); isDeployment && deployment.Spec.Strategy.Type == appsv1.RecreateDeploymentStrategyType {
+	if workload.DeletesAllFirst(d.Workload) {
 		err := packed.Each(ctx, w.Client, func(sibling *corev1.Pod) {
 			if ownerUID(sibling) == ownerUID(d.Pod) && sibling.Spec.NodeName != "" && !inspect.Finished(sibling) {
 				nodes = append(nodes, sibling.Spec.NodeName)

@@ -383,6 +383,34 @@ func TestARecreateDeploymentKeepsAllItsPodsOrNone(t *testing.T) {
 	}
 }
 
+// Its controller begins with the lowest ordinal. Three pods may cost 6 units, and deletions may count on half of what is free.
+func TestARecreateStatefulSetKeepsAllItsPodsOrNone(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		units  int64
+		cached bool // on the node of the first pod
+		want   pullfirst.Risk
+	}{
+		"the quota covers all":            {units: 12},
+		"the quota covers two":            {units: 10, want: pullfirst.QuotaShort},
+		"only other nodes lack the image": {cached: true, want: pullfirst.QuotaShort},
+	} {
+		db := shop.StatefulSet()
+		db.Spec.UpdateStrategy.Type = appsv1.RecreateStatefulSetStrategyType
+		db.Status = appsv1.StatefulSetStatus{ObservedGeneration: db.Generation, CurrentRevision: "v1", UpdateRevision: "v2"}
+		first := shop.OutdatedPod(db, 0, "a")
+		d := makeDeleting(t, interceptor.Funcs{}, db, first, shop.OutdatedPod(db, 1, "b"), shop.OutdatedPod(db, 2, "b"))
+		d.offer(free(tc.units))
+		if tc.cached {
+			d.hasImage("a", "docker.io/acme/web:v2")
+		}
+		answer := d.ask(statefulSetController, first)
+		if mark, _ := gate.DeletionOf(d.stored(first)); answer.Allowed != (tc.want == "") || pullfirst.Risk(mark.Risk) != tc.want {
+			t.Errorf("%s: allowed %t with the risk %q, want the risk %q", name, answer.Allowed, mark.Risk, tc.want)
+		}
+	}
+}
+
 // The registry serves the manifest, but a node cannot use the image. The DaemonSet's other pods must not be deleted for it.
 func TestAHeldDeletionHoldsTheOthersOfItsRollout(t *testing.T) {
 	t.Parallel()

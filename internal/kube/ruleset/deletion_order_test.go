@@ -38,6 +38,7 @@ func TestWhenAStatefulSetHasNotReachedAPod(t *testing.T) {
 		"it is scaled away":              {changes: []func(*world){outdated, func(w *world) { w.set.Spec.Replicas = new(int32(2)) }}},
 		"the status is of an older spec": {changes: []func(*world){outdated, func(w *world) { w.set.Generation++ }}},
 		"an operator chooses the order":  {changes: []func(*world){outdated, func(w *world) { w.set.Spec.UpdateStrategy.Type = appsv1.OnDeleteStatefulSetStrategyType }}},
+		"all pods go at once":            {changes: []func(*world){outdated, func(w *world) { w.set.Spec.UpdateStrategy.Type = appsv1.RecreateStatefulSetStrategyType }}},
 		"two pods may be unavailable": {changes: []func(*world){outdated, func(w *world) {
 			w.set.Spec.UpdateStrategy.RollingUpdate = &appsv1.RollingUpdateStatefulSetStrategy{MaxUnavailable: new(intstr.FromInt32(2))}
 		}}},

@@ -82,6 +82,7 @@ type heldRollout struct {
 	prepared []*preparedNode
 	// overridden says that a person wants the rest of the rollout now.
 	overridden bool
+	together   bool      // see [pullfirst.Rollout.Together]
 	proven     bool      // a node has had the images for one of its holds
 	stalled    bool      // a hold has ended because a pre-pull pod could not start
 	late       bool      // a hold was late, so its owner may have gone on to other workloads

@@ -26,6 +26,7 @@ type deletionTracker struct {
 	targets   *targetTracker
 	holds     *holdTracker
 	daemons   *daemonTracker
+	outdated  *outdatedTracker
 }
 
 const (
@@ -96,6 +97,7 @@ func (t *deletionTracker) advanceRollout(now time.Time, key heldKey, rollout *he
 	t.daemons.noteAwaited(now, key)
 	t.holds.advance(now, key, held, surplus, out)
 	t.daemons.advance(now, key, out)
+	t.outdated.advance(now, key, out)
 }
 
 // surplus returns how many more pods of a Deployment serve than it wants, without those that are released already. The cache does not

@@ -28,7 +28,7 @@ func (s *deletionState) listMarks(now time.Time, key heldKey, out *Deletions) {
 		if p == nil || p.terminating {
 			continue
 		}
-		next := MarkChange{Mark: nextMark(now, key, d, p.mark), Failure: failure, Until: d.hold.Terms.Until, ByPolicy: d.needsPolicy()}
+		next := MarkChange{Mark: rollout.nextMark(now, d, p.mark), Failure: failure, Until: d.hold.Terms.Until, ByPolicy: d.needsPolicy()}
 		next.HasGatedReplacement = d.hold.PreparedNode() && !key.drain && key.Kind == workload.DeploymentKind && len(s.gated[key.Owner]) > 0
 		if d.fails() {
 			next.Failure = d.failing(key.Owner)
@@ -63,7 +63,7 @@ func (f FailingReplacement) IsAbout(other FailingReplacement) bool {
 }
 
 // nextMark returns the stored form of a hold. It has fewer states, because each change is a write and wakes the pod's controller.
-func nextMark(now time.Time, key heldKey, d *heldDeletion, mark v1alpha1.DeletionMark) v1alpha1.DeletionMark {
+func (r *heldRollout) nextMark(now time.Time, d *heldDeletion, mark v1alpha1.DeletionMark) v1alpha1.DeletionMark {
 	mark.Node = string(d.target.node)
 	mark.Failure = v1alpha1.FailedPull{}
 	mark.Reason = ""
@@ -82,10 +82,10 @@ func nextMark(now time.Time, key heldKey, d *heldDeletion, mark v1alpha1.Deletio
 	case d.fails():
 		mark.State = v1alpha1.DeletionFailing
 		mark.Failure = v1alpha1.FailedPull{Image: string(d.failure.Image), Class: string(d.failure.Class)}
-		if !h.Blocked() && !key.drain {
+		if !h.Blocked() && !h.Terms.Drain {
 			mark.Reason = v1alpha1.NotPrePulled
 		}
-	case h.Blocked() && (key.Kind == workload.DeploymentKind || !now.Before(h.Terms.Until)):
+	case h.Blocked() && (r.together || !now.Before(h.Terms.Until)):
 		mark.State = v1alpha1.DeletionFailing // it waits for the node that fails, and so has no deadline either
 	case slices.Contains([]pullfirst.State{pullfirst.Resolving, pullfirst.Queued, pullfirst.Unproven}, h.State()):
 		mark.State = v1alpha1.DeletionQueued

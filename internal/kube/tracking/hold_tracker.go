@@ -23,6 +23,7 @@ type holdTracker struct {
 	targets   *targetTracker
 	prePulls  *prePullTracker
 	siblings  *siblingTracker
+	outdated  *outdatedTracker
 }
 
 // holdOf returns the hold of a marked pod, and notes if somebody else has ended it.
@@ -82,8 +83,9 @@ func (t *holdTracker) prepare(now time.Time, key heldKey, d *heldDeletion, kept 
 func (t *holdTracker) advance(now time.Time, key heldKey, held []core.PodID, surplus int, out *Deletions) {
 	rollout := t.deletions.rollouts[key]
 	marked := t.deletions.marked[key]
+	rollout.together = !key.drain && (key.Kind == workload.DeploymentKind || workload.DeletesAllFirst(t.workloads.knownWorkload(key.Owner).set))
 	rule := pullfirst.Rollout{
-		Together: key.Kind == workload.DeploymentKind && !key.drain, Proven: rollout.proven, Stalled: rollout.stalled,
+		Together: rollout.together, Proven: rollout.proven, Stalled: rollout.stalled,
 		Surplus: surplus, AwaitedSince: rollout.awaitedSince,
 	}
 	for _, id := range held {
@@ -98,8 +100,8 @@ func (t *holdTracker) advance(now time.Time, key heldKey, held []core.PodID, sur
 		rule.Late = rollout.late
 		rule.Siblings = t.siblings.restarting(key.Owner, rule.Holds[0].Terms.Since)
 	}
-	if rule.Together {
-		rule.Unasked = t.workloads.knownWorkload(key.Owner).surplusPods() - countFunc(marked, func(p *markedPod) bool { return !p.terminating })
+	if rule.Together && len(held) > 0 {
+		rule.Unasked = t.outdated.unasked(key)
 	}
 	holds, recheckAt := rule.Next(now)
 	out.RecheckAt = quota.Earlier(out.RecheckAt, recheckAt)

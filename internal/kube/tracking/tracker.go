@@ -177,14 +177,15 @@ func NewTracker() *Tracker {
 	targets := &targetTracker{nodes: t.nodes, groups: t.groups, workloads: t.workloads, deletions: t.deletions, capacity: t.capacity, fit: fit}
 	t.siblings = &siblingTracker{groups: t.groups, workloads: t.workloads, deletions: t.deletions}
 	t.onDelete = &onDeleteTracker{pods: t.pods, groups: t.groups, policies: t.policies, deletions: t.deletions, sets: map[workload.Owner]*onDeleteSet{}}
+	outdated := &outdatedTracker{pods: t.pods, groups: t.groups, workloads: t.workloads, policies: t.policies, deletions: t.deletions}
 	holds := &holdTracker{
 		pods: t.pods, workloads: t.workloads, deletions: t.deletions,
-		previews: t.previews, targets: targets, prePulls: t.prePulls, siblings: t.siblings,
+		previews: t.previews, targets: targets, prePulls: t.prePulls, siblings: t.siblings, outdated: outdated,
 	}
 	daemons := &daemonTracker{nodes: t.nodes, pods: t.pods, groups: t.groups, workloads: t.workloads, policies: t.policies, deletions: t.deletions}
 	t.deletionTracker = &deletionTracker{
 		nodes: t.nodes, pods: t.pods, groups: t.groups, workloads: t.workloads, policies: t.policies, deletions: t.deletions,
-		prePulls: t.prePulls, previews: t.previews, targets: targets, holds: holds, daemons: daemons,
+		prePulls: t.prePulls, previews: t.previews, targets: targets, holds: holds, daemons: daemons, outdated: outdated,
 	}
 	t.drains = &drainTracker{
 		nodes: t.nodes, pods: t.pods, workloads: t.workloads, policies: t.policies, deletions: t.deletions,

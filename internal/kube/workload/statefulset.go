@@ -57,6 +57,10 @@ func (s statefulSet) Order() Order {
 	return DeletesBefore
 }
 
+func (s statefulSet) Recreates() bool {
+	return s.object.Spec.UpdateStrategy.Type == appsv1.RecreateStatefulSetStrategyType
+}
+
 func (s statefulSet) Counts() Counts {
 	status := &s.object.Status
 	c := Counts{Wanted: int32(s.replicas()), Ready: status.ReadyReplicas, Available: status.AvailableReplicas, Updated: status.UpdatedReplicas, Observed: s.isObserved()}
@@ -86,12 +90,16 @@ func (s statefulSet) WillUpdate(pod *corev1.Pod) bool {
 }
 
 func (s statefulSet) Replaces(old Deleted) (together int, replaces bool) {
-	return 1, metav1.IsControlledBy(old.Pod, s.object) && s.WillUpdate(old.Pod)
+	together = 1
+	if s.Recreates() {
+		together = s.replicas()
+	}
+	return together, metav1.IsControlledBy(old.Pod, s.object) && s.WillUpdate(old.Pod)
 }
 
 // IsPremature is true while a StatefulSet that replaces one pod at a time is still busy with the pod above this one.
 func (s statefulSet) IsPremature(old Deleted, readPod func(name string) (*corev1.Pod, error)) bool {
-	oneAtATime := ptr.Deref(s.rollingUpdate().MaxUnavailable, intstr.FromInt32(1)) == intstr.FromInt32(1)
+	oneAtATime := !s.Recreates() && ptr.Deref(s.rollingUpdate().MaxUnavailable, intstr.FromInt32(1)) == intstr.FromInt32(1)
 	index, _ := s.indexOf(old.Pod)
 	if s.Order() == OnDelete || !oneAtATime || !s.isObserved() || index+1 >= s.replicas() {
 		return false

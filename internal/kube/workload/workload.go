@@ -52,6 +52,8 @@ type Ordered interface {
 	// HasLeftRevision reports whether it would create no pod of this one's revision any more.
 	HasLeftRevision(pod *corev1.Pod) bool
 	HasOutdatedPods() bool
+	// Recreates reports whether it deletes all outdated pods before it creates any.
+	Recreates() bool
 	// UndoesRollout reports whether its newest template is the one from before a rollout that was not complete.
 	UndoesRollout() bool
 }
@@ -127,6 +129,15 @@ func CountsOf(object client.Object) Counts {
 func DeletesBeforeCreating(object client.Object) bool {
 	w, is := As[Rolling](object)
 	return is && w.Order() == DeletesBefore
+}
+
+// DeletesAllFirst reports whether the rollouts of a workload create no pod until all old ones have gone.
+func DeletesAllFirst(object client.Object) bool {
+	if d, isDeployment := object.(*appsv1.Deployment); isDeployment {
+		return Recreates(d)
+	}
+	w, is := As[Ordered](object)
+	return is && w.Recreates()
 }
 
 // UpdatesOnDelete reports whether a person or an operator deletes the pods of a workload to update them.
