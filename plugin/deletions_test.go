@@ -18,6 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/wording"
@@ -173,6 +174,18 @@ func TestAFailingDeletionHasTheErrorAndNoDeadline(t *testing.T) {
 			h.lacks("15:10", "is down")
 		}
 		h.expect(h.run("explain", "db-0-pull"), ExitOK, "only pulls the images for the replacement of pod/db-0")
+	}
+}
+
+func TestAFailingRolloutIsDescribedByThePodWhoseNodeFails(t *testing.T) {
+	t.Parallel()
+	spared := keptDatabase(v1alpha1.DeletionFailing)
+	mark := v1alpha1.DeletionMark{Revision: "r", Since: now, State: v1alpha1.DeletionFailing, Risk: string(pullfirst.RolloutFails)}
+	spared.Annotations[v1alpha1.AnnotationDeletion] = mark.String()
+	failing := keep(runningPod("db-1", "StatefulSet", "db"), v1alpha1.DeletionFailing)
+	h := newHarness(t, interceptor.Funcs{}, pacedCluster(database(), spared, failing)...)
+	if held := printedAs[view.Status](h, "status").HeldDeletions; len(held) != 1 || held[0].Pods != 2 || held[0].Pod != "db-1" || held[0].Node != "node-1" {
+		t.Errorf("the held deletions are %+v, want two pods and the node of db-1", held)
 	}
 }
 

@@ -28,6 +28,9 @@ const (
 	NeverPulled Risk = "NeverPulled"
 	// OtherNodesLack holds a deletion only until the replacement is sure to go to a node that has its images.
 	OtherNodesLack Risk = "OtherNodesLack"
+	// RolloutFails spares a pod whose deletion nobody has requested, because its controller would delete it as soon as it is not Ready.
+	// No node pulls for it, and its mark goes when no other hold of the rollout fails.
+	RolloutFails Risk = "RolloutFails"
 	// Only evictions have these.
 	NodeFails Risk = "NodeFails"
 	NodeWaits Risk = "NodeWaits"

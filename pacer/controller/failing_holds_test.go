@@ -59,6 +59,7 @@ func TestAFailingDaemonSetHasAllOldPodsKeptUnlessItIsANetworkAgent(t *testing.T)
 		agent := shop.DaemonSet()
 		pods := []*corev1.Pod{keptPod(agent, agent, 0, "a"), shop.OutdatedPod(agent, 1, "b"), shop.OutdatedPod(agent, 2, "c")}
 		pods[2].Labels[appsv1.ControllerRevisionHashLabelKey] = "v2"
+		pods[2].Labels["pod-template-generation"] = "2"
 		pods[0].Spec.HostNetwork = hostNetwork
 		b := pullFirstBench(t, 10, nil, agent, pods[0], pods[1], pods[2])
 		b.takeTurns(3)

@@ -594,6 +594,30 @@ func TestAKeptPodOutlastsAMomentWithoutReadiness(t *testing.T) {
 	}
 }
 
+// The controller of a Parallel StatefulSet asks for such a pod out of turn.
+func TestASparedPodThatIsNotReadyStaysUntilItsMarkGoesOrItIsScaledAway(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		change  func(*appsv1.StatefulSet, *corev1.Pod)
+		allowed bool
+	}{
+		"the rollout fails": {func(*appsv1.StatefulSet, *corev1.Pod) {}, false},
+		"it is repaired":    {func(_ *appsv1.StatefulSet, p *corev1.Pod) { gate.Unkeep(p) }, true},
+		"a scale-down":      {func(s *appsv1.StatefulSet, _ *corev1.Pod) { s.Spec.Replicas = new(int32(1)) }, true},
+	} {
+		db := shop.StatefulSet()
+		db.Spec.PodManagementPolicy = appsv1.ParallelPodManagement
+		pod := shop.OutdatedPod(db, 1, "a")
+		pod.Status.Conditions[0] = corev1.PodCondition{Type: corev1.PodReady, Status: corev1.ConditionFalse, LastTransitionTime: metav1.NewTime(shop.Start.Add(-time.Hour))}
+		mark := v1alpha1.DeletionMark{Revision: inspect.Digest(db.Spec.Template), Since: shop.Start, State: v1alpha1.DeletionFailing, Risk: string(pullfirst.RolloutFails)}
+		gate.Keep(pod, mark, shop.Start.Add(time.Hour), "")
+		tc.change(db, pod)
+		if got := makeDeleting(t, interceptor.Funcs{}, db, pod).ask(statefulSetController, pod).Allowed; got != tc.allowed {
+			t.Errorf("%s: allowed %t", name, got)
+		}
+	}
+}
+
 func TestARollingDeploymentIsHeldIfAllItsPodsMayGo(t *testing.T) {
 	t.Parallel()
 	for unavailable, held := range map[string]bool{"1": false, "99%": false, "2": true, "100%": true} {

@@ -69,17 +69,21 @@ func (t *daemonTracker) advance(now time.Time, key heldKey, out *Deletions) {
 	}
 }
 
-// markOutdated marks all pods of the same revision as one whose replacement fails. The API server keeps only marked pods, and the
-// controller may pick any other while the webhook is down.
+// markOutdated marks all outdated pods if the replacement of one fails. Only a marked pod is kept if it is not Ready, or while the
+// webhook is down.
 func (t *daemonTracker) markOutdated(now time.Time, set client.Object, failing *corev1.Pod, out *Deletions) {
 	next, _ := t.policies.rules.NextPod(set, t.pods.namespace(set.GetNamespace()).object, failing)
 	mark := v1alpha1.DeletionMark{Revision: next.Revision, Since: now.UTC().Truncate(time.Second), State: v1alpha1.DeletionQueued, Risk: string(pullfirst.OthersHeld)}
+	// After a rollback, IsUpdated is false for pods that have had the template all along.
+	rollsBack := t.workloads.knownWorkload(next.Owner).rollsBack()
+	perNode, _ := workload.As[workload.PerNode](set)
 	for id, p := range inOrder(t.groups.runningPods(next.Owner)) {
 		if _, hasMark := t.deletions.keyOf[id]; hasMark {
 			continue
 		}
 		pod := p.object()
-		if node := t.nodes.byID[p.announced.Node]; node != nil && workload.RevisionOf(pod) == workload.RevisionOf(failing) && inspect.FitsNode(next.Spec, node.object) {
+		isOutdated := workload.RevisionOf(pod) == workload.RevisionOf(failing) || !rollsBack && !perNode.IsUpdated(pod)
+		if node := t.nodes.byID[p.announced.Node]; node != nil && isOutdated && inspect.FitsNode(next.Spec, node.object) {
 			out.Marks = append(out.Marks, MarkChange{Pod: pod, Mark: mark, Until: mark.Since.Add(next.MaxHold), ByPolicy: true})
 		}
 	}

@@ -72,6 +72,11 @@ type markedPod struct {
 // lingers reports whether the pod has finished without being deleted, and so would keep its marks.
 func (p *markedPod) lingers() bool { return p.finished && p.ref.Unpack().DeletionTimestamp == nil }
 
+// isSpared reports whether the pod is kept only because another hold fails; see [pullfirst.RolloutFails].
+func (p *markedPod) isSpared() bool {
+	return p.mark.Risk == string(pullfirst.RolloutFails) && p.mark.State != v1alpha1.DeletionReleased
+}
+
 // heldRollout is the rollout to one revision, since its first deletion was held. The held evictions of a workload are
 // one too, with the revision [v1alpha1.DrainRevision].
 type heldRollout struct {
@@ -91,6 +96,18 @@ type heldRollout struct {
 	activeAt   time.Time // when it last had a marked pod
 	// awaitedSince is [pullfirst.Rollout.AwaitedSince].
 	awaitedSince time.Time
+	// endangersOthers says that its controller would delete any outdated pod that is not Ready.
+	endangersOthers bool
+}
+
+// firstFailing returns a hold whose own replacement fails, or nil.
+func (r *heldRollout) firstFailing() *heldDeletion {
+	for _, d := range inOrder(r.deletions) {
+		if d.fails() {
+			return d
+		}
+	}
+	return nil
 }
 
 // heldDeletion is the hold of one pod's deletion or eviction.
@@ -135,7 +152,7 @@ func newHeldDeletion(p *markedPod) *heldDeletion {
 	terms := pullfirst.Terms{Risk: pullfirst.KnownRisk(p.mark.Risk), Since: p.mark.Since, Until: p.until, Drain: p.mark.Drains()}
 	terms.NetworkAgent = ruleset.IsNetworkAgent(p.ref.Unpack())
 	d := &heldDeletion{hold: pullfirst.Begin(terms), target: target{node: core.NodeID(p.mark.Node)}}
-	if !p.mark.Expires() {
+	if !p.mark.Expires() && !p.isSpared() {
 		d.hold = pullfirst.ResumeBlocked(terms, p.mark.Failure.Class != "")
 		d.failure.Image, d.failure.Host, _ = inspect.NormalImage(p.mark.Failure.Image)
 		d.failure.Class = feedback.Class(p.mark.Failure.Class)
@@ -144,6 +161,11 @@ func newHeldDeletion(p *markedPod) *heldDeletion {
 }
 
 func (d *heldDeletion) isHeld() bool { return d.hold.State() != pullfirst.Released }
+
+// isSpared is [markedPod.isSpared], unless a person has ended the hold.
+func (d *heldDeletion) isSpared() bool {
+	return d.hold.Terms.Risk == pullfirst.RolloutFails && d.hold.Facts.EndedAs == ""
+}
 
 // fails reports whether the pod is kept because its own replacement could not be created or could not pull.
 func (d *heldDeletion) fails() bool {

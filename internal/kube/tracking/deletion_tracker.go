@@ -95,6 +95,7 @@ func (t *deletionTracker) advanceRollout(now time.Time, key heldKey, rollout *he
 		out.Rollouts = append(out.Rollouts, key.Owner)
 	}
 	t.daemons.noteAwaited(now, key)
+	rollout.endangersOthers = len(held) > 0 && t.outdated.areEndangered(key)
 	t.holds.advance(now, key, held, surplus, out)
 	t.daemons.advance(now, key, out)
 	t.outdated.advance(now, key, out)
@@ -129,7 +130,7 @@ func (t *deletionTracker) surplus(key heldKey) int {
 	return max(0, serving-leaving-wanted)
 }
 
-// follow updates the facts of a marked pod, and reports whether its deletion is still held.
+// follow updates the facts of a marked pod, and reports whether it still has a hold of its own.
 func (t *deletionTracker) follow(now time.Time, key heldKey, id core.PodID, out *Deletions) bool {
 	kept := t.pods.byID[id]
 	if kept == nil {
@@ -140,6 +141,9 @@ func (t *deletionTracker) follow(now time.Time, key heldKey, id core.PodID, out 
 	d := t.holds.holdOf(key, id)
 	d.waitingDrain = t.waitingDrain(w, t.deletions.marked[key][id])
 	rollout.overridden = rollout.overridden || ordersNow(w.override, d.hold.Terms.Since)
+	if d.isSpared() {
+		return false
+	}
 	if d.isHeld() && d.hold.Facts.EndedAs == "" {
 		request := func() ruleset.PreviewRequest {
 			return ruleset.PreviewRequest{Kept: kept.object(), Written: ruleset.DryRunPod(w.rolledOut(), kept.object()), Selector: workload.SelectorOf(w.object())}

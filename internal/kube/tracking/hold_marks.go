@@ -14,8 +14,10 @@ import (
 func (s *deletionState) listMarks(now time.Time, key heldKey, out *Deletions) {
 	rollout := s.rollouts[key]
 	marked := s.marked[key]
-	failure, fails := firstFailure(key, rollout)
-	if fails {
+	var failure FailingReplacement
+	failing := rollout.firstFailing()
+	if failing != nil {
+		failure = failing.failing(key.Owner)
 		out.addFailing(failure)
 	}
 	for _, p := range inOrder(marked) {
@@ -28,7 +30,17 @@ func (s *deletionState) listMarks(now time.Time, key heldKey, out *Deletions) {
 		if p == nil || p.terminating {
 			continue
 		}
-		next := MarkChange{Mark: rollout.nextMark(now, d, p.mark), Failure: failure, Until: d.hold.Terms.Until, ByPolicy: d.needsPolicy()}
+		var next MarkChange
+		switch {
+		case !d.isSpared():
+			next = MarkChange{Mark: rollout.nextMark(now, d, p.mark), Failure: failure, Until: d.hold.Terms.Until, ByPolicy: d.needsPolicy()}
+		case failing != nil && rollout.endangersOthers:
+			next = rollout.sparedFor(now, key, failing, p.mark)
+			next.Mark.Drain = d.waitingDrain
+		default:
+			out.Marks = append(out.Marks, MarkChange{Pod: p.ref.Unpack()})
+			continue
+		}
 		next.HasGatedReplacement = d.hold.PreparedNode() && !key.drain && key.Kind == workload.DeploymentKind && len(s.gated[key.Owner]) > 0
 		if d.fails() {
 			next.Failure = d.failing(key.Owner)
@@ -36,7 +48,7 @@ func (s *deletionState) listMarks(now time.Time, key heldKey, out *Deletions) {
 		if d.isHeld() {
 			out.Held[next.Mark.State]++
 		}
-		if drain := next.Mark.Drain; fails && now.Before(drain.Until) {
+		if drain := next.Mark.Drain; failing != nil && now.Before(drain.Until) {
 			waiting := failure
 			waiting.Drained = core.NodeID(drain.Node)
 			waiting.Until = drain.Until
@@ -95,6 +107,15 @@ func (r *heldRollout) nextMark(now time.Time, d *heldDeletion, mark v1alpha1.Del
 	return mark
 }
 
+// sparedFor returns the next mark of a pod that is spared for a failing hold. It has the state and the deadline of that hold, but not its
+// node, so that a search for another node writes to only one pod.
+func (r *heldRollout) sparedFor(now time.Time, key heldKey, failing *heldDeletion, mark v1alpha1.DeletionMark) MarkChange {
+	followed := r.nextMark(now, failing, mark)
+	mark.State = followed.State
+	mark.Reason = followed.Reason
+	return MarkChange{Mark: mark, Failure: failing.failing(key.Owner), Until: failing.hold.Terms.Until, ByPolicy: failing.needsPolicy()}
+}
+
 // differsFrom reports whether the change is worth a write.
 func (c MarkChange) differsFrom(p *markedPod) bool {
 	if c.Mark.State != p.mark.State || c.Mark.State == v1alpha1.DeletionReleased {
@@ -103,17 +124,4 @@ func (c MarkChange) differsFrom(p *markedPod) bool {
 	showsNode := c.Mark.Drains() || c.Mark.State != v1alpha1.DeletionQueued
 	return showsNode && c.Mark.Node != p.mark.Node || c.Mark.Failure != p.mark.Failure || c.Mark.Reason != p.mark.Reason ||
 		!c.Until.Truncate(time.Second).Equal(p.until) || c.ByPolicy != p.byPolicy || !c.Mark.Drain.Until.Equal(p.mark.Drain.Until)
-}
-
-func firstFailure(key heldKey, rollout *heldRollout) (FailingReplacement, bool) {
-	var first core.PodID
-	for id, d := range rollout.deletions {
-		if d.fails() && (first == "" || id < first) {
-			first = id
-		}
-	}
-	if first == "" {
-		return FailingReplacement{}, false
-	}
-	return rollout.deletions[first].failing(key.Owner), true
 }

@@ -25,32 +25,49 @@ type outdatedTracker struct {
 func (t *outdatedTracker) unasked(key heldKey) int {
 	w := t.workloads.knownWorkload(key.Owner)
 	if w.deployment != nil {
-		return w.surplusPods() - countFunc(t.deletions.marked[key], func(p *markedPod) bool { return !p.terminating })
+		return w.surplusPods() - countFunc(t.deletions.marked[key], func(p *markedPod) bool { return !p.terminating && !p.isSpared() })
 	}
 	return len(t.unmarked(key))
+}
+
+// areEndangered reports whether the controller of a workload would delete any outdated pod that is not Ready. The webhook lets such a
+// deletion pass unless the pod has a mark. For DaemonSets, see [daemonTracker.markOutdated].
+func (t *outdatedTracker) areEndangered(key heldKey) bool {
+	w := t.workloads.knownWorkload(key.Owner)
+	if w.overlapsPods() { // in a scale-down, its ReplicaSet must be free to choose the surplus
+		_, wanted := workload.TemplateOf(w.deployment)
+		return len(t.groups.runningPods(key.Owner)) <= wanted
+	}
+	set, isOrdered := workload.As[workload.Ordered](w.set)
+	return isOrdered && set.DeletesUnreadyPods()
 }
 
 // advance follows the transition of the holds.
 func (t *outdatedTracker) advance(now time.Time, key heldKey, out *Deletions) {
 	rollout := t.deletions.rollouts[key]
-	set, isOrdered := workload.As[workload.Ordered](t.workloads.knownWorkload(key.Owner).set)
-	// A StatefulSet asks for no further deletion after a denial, so the other nodes would pull only when the first pod is down.
-	if isOrdered && set.Recreates() && set.Counts().Observed && countFunc(rollout.deletions, (*heldDeletion).isHeld) > 0 {
-		t.mark(now, key, MarkChange{Mark: v1alpha1.DeletionMark{State: v1alpha1.DeletionQueued, Risk: string(pullfirst.OthersHeld)}}, out)
+	w := t.workloads.knownWorkload(key.Owner)
+	mark := v1alpha1.DeletionMark{Revision: rollout.revision, Since: now.UTC().Truncate(time.Second), State: v1alpha1.DeletionQueued}
+	switch failing := rollout.firstFailing(); {
+	case !workload.CountsOf(w.object()).Observed: // the status does not tell yet which pods are outdated
+	case workload.DeletesAllFirst(w.set) && countFunc(rollout.deletions, (*heldDeletion).isHeld) > 0:
+		// A StatefulSet asks for no further deletion after a denial, so the other nodes would pull only when the first pod is down.
+		mark.Risk = string(pullfirst.OthersHeld)
+		t.markAll(key, out, func(pod *corev1.Pod) MarkChange {
+			next, _ := t.policies.rules.NextPod(w.set, t.pods.namespace(key.Namespace).object, pod)
+			return MarkChange{Mark: mark, Until: mark.Since.Add(next.MaxHold)}
+		})
+	case failing != nil && rollout.endangersOthers:
+		mark.Risk = string(pullfirst.RolloutFails)
+		t.markAll(key, out, func(*corev1.Pod) MarkChange { return rollout.sparedFor(now, key, failing, mark) })
 	}
 }
 
-// mark begins a hold like this one for each outdated pod that has none.
-func (t *outdatedTracker) mark(now time.Time, key heldKey, like MarkChange, out *Deletions) {
-	object := t.workloads.knownWorkload(key.Owner).rolledOut()
+// markAll gives each outdated pod its first mark. That of a drain stays, and that of an earlier revision is removed first.
+func (t *outdatedTracker) markAll(key heldKey, out *Deletions, first func(*corev1.Pod) MarkChange) {
 	for _, pod := range t.unmarked(key) {
-		next, _ := t.policies.rules.NextPod(object, t.pods.namespace(key.Namespace).object, pod)
-		change := like
-		change.Pod = pod
-		change.Mark.Revision = next.Revision
-		change.Mark.Since = now.UTC().Truncate(time.Second)
-		change.Until = change.Mark.Since.Add(next.MaxHold)
-		if pod.Annotations[v1alpha1.AnnotationDeletion] == "" { // the mark of a drain stays, and that of an earlier revision is removed first
+		if pod.Annotations[v1alpha1.AnnotationDeletion] == "" {
+			change := first(pod)
+			change.Pod = pod
 			out.Marks = append(out.Marks, change)
 		}
 	}
@@ -70,7 +87,13 @@ func (t *outdatedTracker) unmarked(key heldKey) (pods []*corev1.Pod) {
 	return pods
 }
 
+// isOutdated leaves out the pods of a ReplicaSet that deletes none of them, or that asks for the deletion of all.
 func (t *outdatedTracker) isOutdated(w *trackedWorkload, pod *corev1.Pod) bool {
+	if w.deployment != nil {
+		set := t.workloads.sets[workload.ReplicaSetOf(pod)]
+		deletesSome := set != nil && set.Wanted > 0 && set.Live > set.Wanted
+		return deletesSome && set.Template != nil && !workload.SameTemplate(asRolledOut(w.deployment, w.Revisions), set.Template)
+	}
 	set, isOrdered := workload.As[workload.Ordered](w.set)
 	return isOrdered && metav1.IsControlledBy(pod, w.set) && set.WillUpdate(pod)
 }

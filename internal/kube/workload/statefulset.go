@@ -61,6 +61,11 @@ func (s statefulSet) Recreates() bool {
 	return s.object.Spec.UpdateStrategy.Type == appsv1.RecreateStatefulSetStrategyType
 }
 
+// DeletesUnreadyPods assumes the feature gate MaxUnavailableStatefulSet, which is on by default since Kubernetes 1.37.
+func (s statefulSet) DeletesUnreadyPods() bool {
+	return s.object.Spec.PodManagementPolicy == appsv1.ParallelPodManagement && s.Order() == DeletesBefore && !s.Recreates()
+}
+
 func (s statefulSet) Counts() Counts {
 	status := &s.object.Status
 	c := Counts{Wanted: int32(s.replicas()), Ready: status.ReadyReplicas, Available: status.AvailableReplicas, Updated: status.UpdatedReplicas, Observed: s.isObserved()}

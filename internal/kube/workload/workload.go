@@ -54,6 +54,8 @@ type Ordered interface {
 	HasOutdatedPods() bool
 	// Recreates reports whether it deletes all outdated pods before it creates any.
 	Recreates() bool
+	// DeletesUnreadyPods reports whether its rolling update deletes an outdated pod out of turn if that is not Ready.
+	DeletesUnreadyPods() bool
 	// UndoesRollout reports whether its newest template is the one from before a rollout that was not complete.
 	UndoesRollout() bool
 }

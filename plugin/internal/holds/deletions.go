@@ -83,13 +83,15 @@ func (r Reasons) deletionOf(pods []*corev1.Pod, failures map[types.UID]inspect.P
 	for _, pod := range pods {
 		hold, state := cluster.DeletionHold(pod)
 		counts[state]++
-		if mark, _ := gate.DeletionOf(pod); mark.Drain.Until.After(d.EvictedAt) {
+		mark, _ := gate.DeletionOf(pod)
+		if mark.Drain.Until.After(d.EvictedAt) {
 			d.WaitingNode = mark.Drain.Node
 			d.EvictedAt = mark.Drain.Until
 		}
 		d.Since = quota.Earlier(d.Since, hold.Since)
 		d.Until = quota.Later(d.Until, hold.Until)
-		if rank := slices.Index(order, state); rank > worst {
+		isSpared := mark.Risk == string(pullfirst.RolloutFails) // its mark names no node
+		if rank := slices.Index(order, state); rank > worst && !isSpared {
 			first, worst = pod, rank
 		}
 	}
