@@ -42,10 +42,11 @@ spec:
   - expression: "!variables.isInstalled"
     reason: Forbidden
     message: >-
-      Pace keeps this pod running, because its replacement cannot pull its images. Correct the release or roll it back. To replace the
-      pods now, run: kubectl pace expedite KIND/NAME -n NAMESPACE --now --reason TEXT
+      Pace keeps this pod running, because its replacement cannot pull its images. Correct the release, or roll it back as
+      kubectl pace explain says. To replace the pods now, run: kubectl pace expedite KIND/NAME -n NAMESPACE --now --reason TEXT
     messageExpression: >-
-      'Pace keeps this pod running, because its replacement cannot pull its images. Correct the release or roll it back. ' +
+      'Pace keeps this pod running, because its replacement cannot pull its images. ' +
+      'Correct the release, or roll it back as kubectl pace explain says. ' +
       'To replace the pods now, run: kubectl pace expedite %s -n %s --now --reason TEXT'.format([variables.workload[0], request.namespace])
 ---
 apiVersion: admissionregistration.k8s.io/v1

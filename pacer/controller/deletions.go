@@ -231,6 +231,9 @@ func (d *deletions) warnOfFailure(ctx context.Context, f tracking.FailingReplace
 		default:
 			note = wording.FailingDrain(string(f.Drained), string(f.Node), imageOf(f.Failure), causeOf(f.Failure))
 		}
+		if f.Drained == "" {
+			note = wording.WithUndo(note, name, f.Owner.Namespace, f.UndoTo)
+		}
 		d.announcer.events.Eventf(object, nil, corev1.EventTypeWarning, reasonReplacementFailing, action, "%s", note)
 	}
 }

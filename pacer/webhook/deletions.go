@@ -239,7 +239,8 @@ func (w *Webhook) deny(pod *corev1.Pod, next ruleset.Replacement, mark v1alpha1.
 		until = time.Time{}
 	}
 	_, why, _ := strings.Cut(pod.Annotations[v1alpha1.AnnotationHoldReason], ": ")
-	return denied(wording.DeniedDeletion(workload.KindOf(next.Owner.Kind).Short+"/"+next.Owner.Name, pod.Namespace, why, until))
+	name := workload.KindOf(next.Owner.Kind).Short + "/" + next.Owner.Name
+	return denied(wording.WithUndo(wording.DeniedDeletion(name, pod.Namespace, why, until), name, pod.Namespace, next.UndoTo))
 }
 
 func denied(message string) admission.Response {

@@ -5,6 +5,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/internal/kube/inspect"
@@ -39,6 +40,8 @@ type Replacement struct {
 	FitsNode bool
 	// Together is how many pods the rollout deletes before it starts any.
 	Together int
+	// UndoTo is the revision of the deleted pod if [workload.UndoNeedsRevision], and otherwise 0.
+	UndoTo int
 
 	// These are the terms of its policy.
 	When    v1alpha1.PullFirstWhen
@@ -76,7 +79,20 @@ func (r *Rules) ReplacementOf(d Deletion) (Replacement, bool) {
 	next.Together, replaces = w.Replaces(workload.Deleted{
 		Pod: d.Pod, Node: d.Node, Sets: d.Sets, OthersMarked: d.OthersMarked, Next: next.Spec, FitsNode: next.FitsNode,
 	})
+	if set := d.ownSet(); set != nil && workload.UndoNeedsRevision(d.Workload) {
+		next.UndoTo = workload.Revision(set)
+	}
 	return next, replaces
+}
+
+// ownSet returns the ReplicaSet of the pod, or nil.
+func (d Deletion) ownSet() *appsv1.ReplicaSet {
+	for i := range d.Sets {
+		if metav1.IsControlledBy(d.Pod, &d.Sets[i]) {
+			return &d.Sets[i]
+		}
+	}
+	return nil
 }
 
 // IsPremature is [workload.Rolling.IsPremature]. readPod returns a pod with its whole status.

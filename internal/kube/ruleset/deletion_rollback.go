@@ -1,10 +1,6 @@
 package ruleset
 
 import (
-	"slices"
-
-	appsv1 "k8s.io/api/apps/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
 	"github.com/pullpace/pace/internal/kube/inspect"
@@ -30,8 +26,7 @@ func (r *Rules) RollsBack(d Deletion) bool {
 		return false
 	}
 	var own workload.SetRevision
-	if i := slices.IndexFunc(d.Sets, func(set appsv1.ReplicaSet) bool { return metav1.IsControlledBy(d.Pod, &set) }); i >= 0 {
-		set := &d.Sets[i]
+	if set := d.ownSet(); set != nil {
 		own = workload.SetRevision{Template: &set.Spec.Template, Live: int(set.Status.Replicas), Wanted: int(ptr.Deref(set.Spec.Replicas, 1))}
 	}
 	if mark.Revision == inspect.Digest(template) {

@@ -129,6 +129,8 @@ type heldDeletion struct {
 
 	// waitingDrain is what its mark is to say of a drain that waits for the failing rollout.
 	waitingDrain v1alpha1.WaitingDrain
+	// undoTo is [ruleset.Replacement.UndoTo].
+	undoTo int
 
 	wasListed bool      // since the release, the node has listed the images
 	goneAt    time.Time // when the pod was first missed
@@ -181,7 +183,7 @@ func (d *heldDeletion) needsPolicy() bool {
 }
 
 func (d *heldDeletion) failing(owner workload.Owner) FailingReplacement {
-	f := FailingReplacement{Owner: owner, Failure: d.failure, Drained: d.drained, Requested: d.hold.Terms.Risk == pullfirst.Requested}
+	f := FailingReplacement{Owner: owner, Failure: d.failure, UndoTo: d.undoTo, Drained: d.drained, Requested: d.hold.Terms.Risk == pullfirst.Requested}
 	if d.hold.HasFailed() {
 		f.Node = d.target.node
 	}
@@ -335,6 +337,8 @@ type FailingReplacement struct {
 	Rejection string
 	// Until is when the hold expires. Zero: it does not.
 	Until time.Time
+	// UndoTo is [ruleset.Replacement.UndoTo].
+	UndoTo int
 	// Drained is the node whose drain waits for the pull. Empty: a rollout waits.
 	Drained core.NodeID
 	// Requested says that the drain waits of its own accord, and evicts nothing when the hold expires.

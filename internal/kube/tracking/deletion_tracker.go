@@ -141,6 +141,10 @@ func (t *deletionTracker) follow(now time.Time, key heldKey, id core.PodID, out 
 	d := t.holds.holdOf(key, id)
 	d.waitingDrain = t.waitingDrain(w, t.deletions.marked[key][id])
 	rollout.overridden = rollout.overridden || ordersNow(w.override, d.hold.Terms.Since)
+	d.undoTo = 0
+	if set := t.workloads.sets[kept.set()]; set != nil && workload.UndoNeedsRevision(w.object()) {
+		d.undoTo = set.Number
+	}
 	if d.isSpared() {
 		return false
 	}

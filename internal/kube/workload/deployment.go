@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
@@ -173,6 +174,13 @@ func withoutHash(labels map[string]string) map[string]string {
 
 func Recreates(d *appsv1.Deployment) bool {
 	return d.Spec.Strategy.Type == appsv1.RecreateDeploymentStrategyType
+}
+
+// UndoNeedsRevision reports whether `kubectl rollout undo` may skip the running revision while the rollout of a workload is held. It
+// takes the ReplicaSet with the second highest revision, and a Recreate Deployment has none for its new template until all old pods have gone.
+func UndoNeedsRevision(object client.Object) bool {
+	d, isDeployment := object.(*appsv1.Deployment)
+	return isDeployment && Recreates(d)
 }
 
 // Surges reports whether a Deployment may have more pods than replicas.
