@@ -88,6 +88,23 @@ func TestAllPodsOfADrainedNodeArePreparedAtOnce(t *testing.T) {
 	b.wantPullers("after the drain was given up")
 }
 
+// closeByTaint begins a drain as EKS does, without a cordon.
+func (b *bench) closeByTaint(node string) {
+	b.t.Helper()
+	rewrite(b, readyNode(node), func(n *corev1.Node) {
+		n.Spec = corev1.NodeSpec{Taints: []corev1.Taint{{Key: "eks.amazonaws.com/nodegroup", Value: "unschedulable", Effect: corev1.TaintEffectNoSchedule}}}
+	})
+}
+
+func TestAnEvictionFromANodeThatIsOnlyTaintedStaysHeld(t *testing.T) {
+	t.Parallel()
+	pods := []*corev1.Pod{evictedPod(shop.StatefulSet(), 0)}
+	b := drainBench(t, 10, pods[0])
+	b.closeByTaint("a")
+	b.wantStates("with the taint", pods, pulling)
+	b.wantPullers("with the taint", "b")
+}
+
 func TestAnEvictionDoesNotWaitForANodeThatHasTheImages(t *testing.T) {
 	t.Parallel()
 	set := shop.ReplicaSet("v1", 1)

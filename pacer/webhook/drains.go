@@ -14,14 +14,11 @@ import (
 	"github.com/pullpace/pace/pacer/gate"
 )
 
-// drainGivenUpAfter is how long nobody must evict from a cordoned node until the next eviction begins another drain.
-const drainGivenUpAfter = time.Hour
-
 // heldDrains is what admission knows of drains. It is safe for concurrent use.
 type heldDrains struct {
+	records drainRecords
+
 	mu sync.Mutex
-	// byNode is kept in memory, because the marks are on pods, whose owners could prolong a hold by changing them.
-	byNode map[string]heldDrain
 	// marked has the pods with the mark of an eviction by the UID of their controller, and markedAt when that last changed.
 	marked   inspect.Index[types.UID, types.UID, bool]
 	markedAt map[types.UID]time.Time
@@ -29,44 +26,12 @@ type heldDrains struct {
 	failing inspect.Index[string, types.UID, []string]
 }
 
-type heldDrain struct{ since, askedAt time.Time }
-
 func newHeldDrains() *heldDrains {
 	return &heldDrains{
-		byNode:   map[string]heldDrain{},
 		marked:   inspect.Index[types.UID, types.UID, bool]{},
 		markedAt: map[types.UID]time.Time{},
 		failing:  inspect.Index[string, types.UID, []string]{},
 	}
-}
-
-// since returns when the hold of a node's drain began, or now if it has not.
-func (h *heldDrains) since(now time.Time, node string) time.Time {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	d, known := h.byNode[node]
-	if !known || now.Sub(d.askedAt) >= drainGivenUpAfter {
-		delete(h.byNode, node)
-		return now
-	}
-	h.byNode[node] = heldDrain{since: d.since, askedAt: now}
-	return d.since
-}
-
-// begin notes that an eviction from a node is held.
-func (h *heldDrains) begin(now time.Time, node string) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	if _, known := h.byNode[node]; !known {
-		h.byNode[node] = heldDrain{since: now, askedAt: now}
-	}
-}
-
-// end notes that a node is gone, or no longer drained.
-func (h *heldDrains) end(node string) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	delete(h.byNode, node)
 }
 
 // seePod takes in a pod.

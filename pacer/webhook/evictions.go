@@ -77,18 +77,18 @@ func (w *Webhook) evictionInDrain(ctx context.Context, rules *ruleset.Rules, e e
 	if e.terms, holds = rules.DrainTermsOf(e.pod, e.namespace, e.workload.GetAnnotations()); !holds {
 		return admission.Allowed("")
 	}
-	if e.node = w.nodeThatMayWait(ctx, e.pod); e.node == nil || !inspect.Draining(e.node) {
+	if e.node = w.nodeThatMayWait(ctx, e.pod); e.node == nil || !inspect.Drains(e.node, e.pod) {
 		return admission.Allowed("")
 	}
-	now := w.Clock.Now().UTC().Truncate(time.Second)
-	since := w.drains.since(now, e.node.Name)
+	clock := w.joinDrain(ctx, e.node, e.pod)
+	since := clock.since()
 	mark, marked := gate.DeletionOf(e.pod)
 	if mark.Drains() && mark.Since.Before(since) {
 		since = mark.Since
 	}
 	until := since.Add(e.terms.MaxHold)
 	// The release of a rollout does not count, because its images may be on the node that is drained.
-	if !now.Before(until) || mark.Drains() && mark.State == v1alpha1.DeletionReleased {
+	if !clock.now.Before(until) || mark.Drains() && mark.State == v1alpha1.DeletionReleased {
 		return admission.Allowed("")
 	}
 	warm := false
@@ -106,7 +106,7 @@ func (w *Webhook) evictionInDrain(ctx context.Context, rules *ruleset.Rules, e e
 	if warm && w.isReleasedSoon(ctx, e.pod) {
 		return admission.Allowed("")
 	}
-	w.drains.begin(now, e.node.Name)
+	w.noteDenial(ctx, clock, e.pod)
 	w.DeletionJudged(v1alpha1.Enforce, string(pullfirst.KnownRisk(mark.Risk)))
 	_, why, _ := strings.Cut(e.pod.Annotations[v1alpha1.AnnotationHoldReason], ": ")
 	return denied(wording.DeniedEviction(e.node.Name, why, mark.State == v1alpha1.DeletionFailing, until))
@@ -141,7 +141,7 @@ func (w *Webhook) evictedBy(ctx context.Context, req admission.Request) (evicted
 func (w *Webhook) nodeThatMayWait(ctx context.Context, pod *corev1.Pod) *corev1.Node {
 	node := w.fleet.NodeNamed(pod.Spec.NodeName)
 	// kubectl evicts a few milliseconds after it has cordoned the node, before our cache has that.
-	if node == nil || !inspect.Draining(node) {
+	if node == nil || !inspect.Drains(node, pod) {
 		var current corev1.Node
 		if tryGet(ctx, cmp.Or(w.Live, w.Client), client.ObjectKey{Name: pod.Spec.NodeName}, &current) {
 			node = &current

@@ -204,10 +204,6 @@ func TestChangesToAPodNeitherProlongNorShortenTheHoldOfANode(t *testing.T) {
 	if !s.evict(d, s.pod).Allowed {
 		t.Error("a mark from next year holds the node beyond maxDrainHold")
 	}
-	d.webhook.see(t.Context(), s.drained, shop.Node("a"))
-	if s.evict(d, s.pod).Allowed {
-		t.Error("after an uncordon, the next drain is not held")
-	}
 }
 
 func TestTheReplacementOfAHeldEvictionIsGatedAlthoughQuotaIsAmple(t *testing.T) {

@@ -86,14 +86,18 @@ func (w *Webhook) evictionInFailingRollout(ctx context.Context, rules *ruleset.R
 		return admission.Response{}, false
 	}
 	node := w.nodeThatMayWait(ctx, e.pod)
-	if node == nil || inspect.Draining(node) && !workload.Moves(e.pod) { // the pod of a DaemonSet goes with its node
+	if node == nil || inspect.Drains(node, e.pod) && !workload.Moves(e.pod) { // the pod of a DaemonSet goes with its node
 		return admission.Response{}, false
 	}
 	var until time.Time
-	if inspect.Draining(node) {
-		now := w.Clock.Now().UTC().Truncate(time.Second)
-		drain := v1alpha1.WaitingDrain{Node: node.Name, Since: w.drains.since(now, node.Name)}
-		noted := slices.IndexFunc(failing, func(p failingPod) bool { return p.drain.Node == node.Name })
+	if inspect.Drains(node, e.pod) {
+		clock := w.joinDrain(ctx, node, e.pod)
+		now := clock.now
+		drain := v1alpha1.WaitingDrain{Node: node.Name, Since: clock.since()}
+		// A mark has its drain for as long as the node stays closed, even if the drainer gave up long ago.
+		noted := slices.IndexFunc(failing, func(p failingPod) bool {
+			return p.drain.Node == node.Name && now.Sub(p.drain.Until) < drainGivenUpAfter
+		})
 		if noted >= 0 {
 			drain.Since = quota.Earlier(drain.Since, failing[noted].drain.Since)
 		}
@@ -101,7 +105,7 @@ func (w *Webhook) evictionInFailingRollout(ctx context.Context, rules *ruleset.R
 		if !now.Before(until) {
 			return admission.Allowed(""), true
 		}
-		w.drains.begin(now, node.Name)
+		w.noteDenial(ctx, clock, e.pod)
 		free := slices.IndexFunc(failing, func(p failingPod) bool { return !now.Before(p.drain.Until) })
 		if drain.Until = until; noted < 0 && free >= 0 {
 			w.noteDrain(ctx, client.ObjectKey{Namespace: owner.Namespace, Name: failing[free].name}, drain)
@@ -123,7 +127,7 @@ func (w *Webhook) wouldNotReturn(ctx context.Context, e evicted) bool {
 	return workload.ReturnsFromNewestTemplate(e.workload, set, e.pod)
 }
 
-// noteDrain writes a drain into the mark of a failing pod. So the controller can warn of it, and other replicas have the same deadline.
+// noteDrain writes a drain into the mark of a failing pod. So the controller can warn of it.
 func (w *Webhook) noteDrain(ctx context.Context, key client.ObjectKey, drain v1alpha1.WaitingDrain) {
 	ctx, cancel := context.WithTimeout(ctx, noteDrainWithin)
 	defer cancel()

@@ -53,11 +53,9 @@ func (w *Webhook) see(ctx context.Context, before, after client.Object) {
 	case *corev1.Node:
 		if gone {
 			w.fleet.NodeGone(o.Name)
+			w.drains.records.forget(o.Name)
 		} else {
 			w.fleet.Node(o)
-		}
-		if last, known := before.(*corev1.Node); gone || known && inspect.Draining(last) && !inspect.Draining(o) {
-			w.drains.end(o.Name)
 		}
 	case *corev1.Pod:
 		if pod, exists := packed.RefOf(after); exists {

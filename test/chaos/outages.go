@@ -22,6 +22,9 @@ import (
 // outageLasts exceeds the leader's lease of 15 s, the 30 s after which the webhook denies nothing, and the 50 s after which a node is not Ready.
 const outageLasts = 70 * time.Second
 
+// maxDrainHold is short enough for a drain to reach it.
+const maxDrainHold = 20 * time.Second
+
 // outages are the long faults. Each runs alone, so that it lasts as long as it says and no other fault fails a drain's webhook calls.
 func outages() []fault {
 	return []fault{
@@ -99,8 +102,12 @@ func (r *round) awaitKubelets(ctx context.Context) error {
 	return errors.Join(err, s.Client.DeleteAllOf(ctx, &corev1.Pod{}, client.InNamespace(s.Name), client.MatchingLabels(labels)))
 }
 
-// drainBroken drains the pods of broken releases from all nodes, and gives up before maxDrainHold ends.
+// drainBroken drains the pods of broken releases from all nodes, and gives up before maxDrainHold ends. It raises that limit meanwhile,
+// because a drain that another fault has given up on the same node counts as its first attempt.
 func drainBroken(ctx context.Context, r *round, _ *rand.Rand) (string, error) {
+	if err := r.setMaxDrainHold(ctx, 24*time.Hour); err != nil {
+		return "", err
+	}
 	nodes := r.lab.Cluster.Nodes()
 	said := make([]string, len(nodes))
 	errs := make([]error, len(nodes))
@@ -112,9 +119,15 @@ func drainBroken(ctx context.Context, r *round, _ *rand.Rand) (string, error) {
 		})
 	}
 	draining.Wait()
+	errs = append(errs, r.setMaxDrainHold(ctx, maxDrainHold))
 	denials := strings.Count(strings.Join(said, ""), "evictions.pullpace.dev")
 	if denials == 0 {
 		errs = append(errs, errors.New("no eviction was denied"))
 	}
 	return fmt.Sprintf("%d denials", denials), errors.Join(errs...)
+}
+
+func (r *round) setMaxDrainHold(ctx context.Context, limit time.Duration) error {
+	patch := fmt.Sprintf(`{"spec":{"pullFirst":{"maxDrainHold":"%s"}}}`, limit)
+	return r.kubectl(ctx, "patch", "pacepolicy", "default", "--type=merge", "-p", patch)
 }

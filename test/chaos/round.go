@@ -86,7 +86,10 @@ func (r *round) setUp(ctx context.Context) error {
 		return err
 	}
 	// The bound is short enough to be reached within a round.
-	if err := r.kubectl(ctx, "patch", "pacepolicy", "default", "--type=merge", "-p", `{"spec":{"maxHold":"90s","pullFirst":{"rollouts":"Always","drains":"Always","maxDrainHold":"20s"}}}`); err != nil {
+	if err := r.kubectl(ctx, "patch", "pacepolicy", "default", "--type=merge", "-p", `{"spec":{"maxHold":"90s","pullFirst":{"rollouts":"Always","drains":"Always"}}}`); err != nil {
+		return err
+	}
+	if err := r.setMaxDrainHold(ctx, maxDrainHold); err != nil {
 		return err
 	}
 	if err := r.watch.start(ctx, r.lab.Cluster.Client()); err != nil {

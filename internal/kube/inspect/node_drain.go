@@ -3,15 +3,23 @@ package inspect
 import (
 	"slices"
 
+	"github.com/go-logr/logr"
 	corev1 "k8s.io/api/core/v1"
+	schedcorev1 "k8s.io/component-helpers/scheduling/corev1"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 )
 
-// Draining reports whether somebody has closed a node in order to move its pods. After any other eviction, the replacement may
-// return to the same node.
+// Draining reports whether somebody has closed a node in order to move all its pods.
 func Draining(n *corev1.Node) bool {
 	return n.Spec.Unschedulable || n.DeletionTimestamp != nil || hasTaint(n, "karpenter.sh/disrupted", "ToBeDeletedByClusterAutoscaler")
+}
+
+// Drains reports whether evicting a pod from a node is part of a drain, because the node is closed to such pods. After any other
+// eviction, the replacement may return to the same node. Some drainers only set a taint of their own, as EKS does.
+func Drains(n *corev1.Node, p *corev1.Pod) bool {
+	_, repels := schedcorev1.FindMatchingUntoleratedTaint(logr.Discard(), n.Spec.Taints, p.Spec.Tolerations, Repels, true)
+	return repels || Draining(n)
 }
 
 // reclaimed reports whether the machine of a node is about to stop, whatever happens to its pods. The taints are those of Kubernetes,

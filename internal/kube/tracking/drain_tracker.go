@@ -92,14 +92,14 @@ func (m moveTerms) until(since time.Time) time.Time {
 // termsOf returns the terms for the eviction of a pod, or false if it is not held, for example because the drain was given up.
 func (t *drainTracker) termsOf(now time.Time, p *trackedPod) (terms moveTerms, holds bool) {
 	node := t.nodes.byID[p.announced.Node]
-	if node == nil || !inspect.DrainMayWait(node.object) {
+	pod := p.object()
+	if node == nil || !inspect.Drains(node.object, pod) || !inspect.EvictionMayWait(node.object) {
 		return terms, false
 	}
 	var annotations map[string]string
 	if workload := t.workloads.knownWorkload(p.owner()).object(); workload != nil {
 		annotations = workload.GetAnnotations()
 	}
-	pod := p.object()
 	namespace := t.pods.namespace(pod.Namespace).object
 	terms.policy, holds = t.policies.rules.DrainTermsOf(pod, namespace, annotations)
 	if until := t.nodes.requests[p.announced.Node]; now.Before(until) {
