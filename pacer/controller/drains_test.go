@@ -105,6 +105,37 @@ func TestAnEvictionFromANodeThatIsOnlyTaintedStaysHeld(t *testing.T) {
 	b.wantPullers("with the taint", "b")
 }
 
+func TestADrainThatOnlyTaintsIsReportedWhileItWaitsForAFailingRollout(t *testing.T) {
+	t.Parallel()
+	b, _, pods := failingBench(t)
+	b.closeByTaint("a")
+	rewrite(b, pods[0], func(p *corev1.Pod) {
+		mark, _ := gate.DeletionOf(p)
+		mark.Drain = v1alpha1.WaitingDrain{Node: "a", Since: shop.Start, Until: shop.Start.Add(v1alpha1.DefaultDrainHold)}
+		p.Annotations[v1alpha1.AnnotationDeletion] = mark.String()
+	})
+	if shop.Scrape(b.metrics)["pullpace_drain_replacement_failing{kind=StatefulSet,namespace=shop,node=a,workload=db}"] != 1 {
+		t.Error("the metric of the alert is not set")
+	}
+}
+
+func TestAnEvictedPrePullPodDoesNotReturnToANodeThatIsOnlyTainted(t *testing.T) {
+	t.Parallel()
+	agent := shop.DaemonSet()
+	b := pullFirstBench(t, 10, nil, agent, keptPod(agent, agent, 0, "a"))
+	b.probesFind(pullfirst.ImageMissing)
+	b.kubelet("a", noSuchTag)
+	b.closeByTaint("a")
+	b.wantPullers("before its eviction", "a")
+	b.deletePod(b.pullers()[0])
+	for range 5 { // the circuit breaker has closed again by then
+		b.see()
+		b.mustTake(pullfirst.ProbeEvery)
+		b.takeTurns(3)
+		b.wantPullers("after its eviction")
+	}
+}
+
 func TestAnEvictionDoesNotWaitForANodeThatHasTheImages(t *testing.T) {
 	t.Parallel()
 	set := shop.ReplicaSet("v1", 1)

@@ -226,10 +226,13 @@ func (t *deletionTracker) stillApplies(now time.Time, w *trackedWorkload, rollou
 func (t *deletionTracker) waitingDrain(w *trackedWorkload, p *markedPod) v1alpha1.WaitingDrain {
 	drain := p.mark.Drain
 	node := t.nodes.byID[core.NodeID(drain.Node)]
-	if node == nil || !inspect.DrainMayWait(node.object) {
+	if node == nil {
 		return v1alpha1.WaitingDrain{}
 	}
-	pod := p.ref.Unpack()
+	pod := p.ref.Unpack() // it tolerates the same taints as the sibling that is evicted
+	if !inspect.Drains(node.object, pod) || !inspect.EvictionMayWait(node.object) {
+		return v1alpha1.WaitingDrain{}
+	}
 	if policy := ruleset.PolicyForEviction(t.policies.rules, pod, t.pods.namespace(pod.Namespace).object, w.object().GetAnnotations()); policy != nil {
 		_, maxHold := policy.Spec.DrainsFor(nil)
 		drain.Until = drain.Since.Add(maxHold)

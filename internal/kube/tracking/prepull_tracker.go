@@ -108,10 +108,16 @@ func (t *prePullTracker) previewFor(standIn core.PodID) ruleset.Preview {
 	case n == nil:
 	case !inspect.RunsPrePulls(n.object):
 		preview.NoPrePull = "node " + n.object.Name + " cannot run a pre-pull pod"
-	case inspect.Draining(n.object) && d.hadPod: // a drainer may evict until the node is empty, so a pod that returned would block it
+	case d.hadPod && isDrainedOf(n.object, t.pods.byID[standIn].subject()): // a drainer may evict until the node is empty, so a pod that returned would block it
 		preview.NoPrePull = "node " + n.object.Name + " is being drained"
 	}
 	return preview
+}
+
+// isDrainedOf reports whether a node that pulls for a kept pod is being drained. The taints of another node than its own say nothing,
+// because the replacement may tolerate more of them.
+func isDrainedOf(n *corev1.Node, kept *corev1.Pod) bool {
+	return inspect.Draining(n) || kept.Spec.NodeName == n.Name && inspect.Drains(n, kept)
 }
 
 // observe takes in the state of a pre-pull pod.
