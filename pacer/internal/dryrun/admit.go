@@ -54,8 +54,11 @@ func Admit(ctx context.Context, c client.Writer, written *corev1.Pod) (Admission
 }
 
 // IsCausedByRelease reports whether the replacement of a running pod is rejected for what its template has changed. Pace's dry run has
-// another user than the real request, so a rejection counts only if the running pod passes the same dry run. A full ResourceQuota
-// never counts, because the replacement may fit when the old pod is gone.
+// another user than the real request, so a rejection counts only if a pod without those changes passes the same dry run. A full
+// ResourceQuota never counts, because the replacement may fit when the old pod is gone.
+//
+// The old template is not known, so two pods stand for it. The running pod has all of it, but may be rejected for what others have added,
+// as when the API server merges matchLabelKeys a second time. The reverted replacement has nothing from others, but may lack a part.
 func (a Admission) IsCausedByRelease(ctx context.Context, c client.Writer, written *corev1.Pod, running func() (*corev1.Pod, error)) (bool, error) {
 	if a.Rejection == nil || exceedsQuota(a.Rejection) {
 		return false, nil
@@ -64,7 +67,19 @@ func (a Admission) IsCausedByRelease(ctx context.Context, c client.Writer, writt
 	if err != nil {
 		return false, err
 	}
-	switch err := c.Create(ctx, ruleset.DryRunOfRunning(pod, written), client.DryRunAll); {
+	if passed, err := passes(ctx, c, ruleset.DryRunOfRunning(pod, written)); passed || err != nil {
+		return passed, err
+	}
+	reverted, err := ruleset.DryRunOfReverted(pod, written)
+	if err != nil {
+		return false, err
+	}
+	return passes(ctx, c, reverted)
+}
+
+// passes reports whether admission accepts a pod, apart from quotas. It returns an error only if asking again may help.
+func passes(ctx context.Context, c client.Writer, pod *corev1.Pod) (bool, error) {
+	switch err := c.Create(ctx, pod, client.DryRunAll); {
 	case err == nil, exceedsQuota(err):
 		return true, nil
 	case refusal.IsFinal(err):

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -22,15 +23,19 @@ import (
 // previewUnder returns the preview of a StatefulSet's next pod in a cluster with that admission.
 func previewUnder(t *testing.T, admit func(*corev1.Pod) error, objects ...client.Object) (ruleset.Preview, error) {
 	t.Helper()
+	db := shop.StatefulSet()
+	db.Spec.Template.Labels = map[string]string{"app": "db", "team": "shop", "role": "store"}
+	return previewOf(t, db, shop.OutdatedPod(db, 0, "a"), admit, objects...)
+}
+
+func previewOf(t *testing.T, db *appsv1.StatefulSet, kept *corev1.Pod, admit func(*corev1.Pod) error, objects ...client.Object) (ruleset.Preview, error) {
+	t.Helper()
 	create := func(_ context.Context, _ client.WithWatch, o client.Object, options ...client.CreateOption) error {
 		if len((&client.CreateOptions{}).ApplyOptions(options).DryRun) == 0 {
 			t.Errorf("pod %s was really created", o.GetName())
 		}
 		return admit(o.(*corev1.Pod))
 	}
-	db := shop.StatefulSet()
-	db.Spec.Template.Labels = map[string]string{"app": "db", "team": "shop", "role": "store"}
-	kept := shop.OutdatedPod(db, 0, "a")
 	c := shop.Cluster(append(objects, kept)...).WithInterceptorFuncs(interceptor.Funcs{Create: create}).Build()
 	selector := &metav1.LabelSelector{MatchLabels: map[string]string{"app": "db"}}
 	return Previewer{Client: c, Live: c}.Preview(t.Context(), ruleset.PreviewRequest{Kept: kept, Written: ruleset.DryRunPod(db, kept), Selector: selector})
@@ -166,5 +171,116 @@ func TestARejectionCountsOnlyIfTheRunningPodPassesOrAWebhookIsDown(t *testing.T)
 		if tc.want == nil && preview.Rejection != "" || tc.want != nil && preview.Rejection != tc.want.Error() {
 			t.Errorf("%s: the rejection is %q, want %v", name, preview.Rejection, tc.want)
 		}
+	}
+}
+
+// mergeOnce does to a selector what the API server does for matchLabelKeys and mismatchLabelKeys, and rejects what it rejects.
+func mergeOnce(p *corev1.Pod, selector *metav1.LabelSelector, keys []string, operator metav1.LabelSelectorOperator) error {
+	for _, key := range keys {
+		if slices.ContainsFunc(selector.MatchExpressions, func(e metav1.LabelSelectorRequirement) bool { return e.Key == key }) {
+			return forbidden(key + " exists in both matchLabelKeys and labelSelector")
+		}
+		merged := metav1.LabelSelectorRequirement{Key: key, Operator: operator, Values: []string{p.Labels[key]}}
+		selector.MatchExpressions = append(selector.MatchExpressions, merged)
+	}
+	return nil
+}
+
+func TestARejectionCountsAlthoughTheRunningPodCannotBeCreatedAgain(t *testing.T) {
+	t.Parallel()
+	byRevision := []string{appsv1.StatefulSetRevisionLabel}
+	// Each mutation rejects a pod that it has changed before.
+	mutations := map[string]func(*corev1.Pod) error{
+		"matchLabelKeys": func(p *corev1.Pod) error {
+			if len(p.Spec.TopologySpreadConstraints) == 0 {
+				return nil
+			}
+			spread := p.Spec.TopologySpreadConstraints[0]
+			return mergeOnce(p, spread.LabelSelector, spread.MatchLabelKeys, metav1.LabelSelectorOpIn)
+		},
+		"mismatchLabelKeys": func(p *corev1.Pod) error {
+			if p.Spec.Affinity == nil || p.Spec.Affinity.PodAntiAffinity == nil {
+				return nil
+			}
+			term := p.Spec.Affinity.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution[0]
+			return mergeOnce(p, term.LabelSelector, term.MismatchLabelKeys, metav1.LabelSelectorOpNotIn)
+		},
+		"an annotation": func(p *corev1.Pod) error {
+			if metav1.HasAnnotation(p.ObjectMeta, "vpc.amazonaws.com/pod-eni") {
+				return forbidden("pod cannot be created with vpc.amazonaws.com/pod-eni annotation")
+			}
+			metav1.SetMetaDataAnnotation(&p.ObjectMeta, "vpc.amazonaws.com/pod-eni", "[]")
+			return nil
+		},
+		"a port": func(p *corev1.Pod) error {
+			c := &p.Spec.Containers[0]
+			if slices.ContainsFunc(c.Ports, func(port corev1.ContainerPort) bool { return port.Name == "agent" }) {
+				return forbidden("duplicate port agent")
+			}
+			c.Ports = append(c.Ports, corev1.ContainerPort{Name: "agent", ContainerPort: 9000})
+			return nil
+		},
+	}
+	isMissing := func(p *corev1.Pod) bool { return p.Spec.ServiceAccountName == "missing" }
+	causes := map[string]struct {
+		release func(*corev1.PodSpec)
+		rejects func(*corev1.Pod) bool
+		counts  bool
+	}{
+		"a missing ServiceAccount": {release: func(s *corev1.PodSpec) { s.ServiceAccountName = "missing" }, rejects: isMissing, counts: true},
+		"an unsigned image": {
+			release: func(s *corev1.PodSpec) { s.Containers[0].Image = "unsigned:1" },
+			rejects: func(p *corev1.Pod) bool { return p.Spec.Containers[0].Image == "unsigned:1" },
+			counts:  true,
+		},
+		"a new container": {
+			release: func(s *corev1.PodSpec) {
+				s.Containers = append(s.Containers, corev1.Container{Name: "debug", Image: "debug:1"})
+			},
+			rejects: func(p *corev1.Pod) bool { return len(p.Spec.Containers) > 1 },
+			counts:  true,
+		},
+		"every pod of Pace": {release: func(*corev1.PodSpec) {}, rejects: func(*corev1.Pod) bool { return true }},
+	}
+	for mutation, mutate := range mutations {
+		for cause, tc := range causes {
+			db := shop.StatefulSet()
+			spec := &db.Spec.Template.Spec
+			spec.Containers[0].Ports = []corev1.ContainerPort{{Name: "sql", ContainerPort: 5432}}
+			spec.TopologySpreadConstraints = []corev1.TopologySpreadConstraint{{LabelSelector: &metav1.LabelSelector{}, MatchLabelKeys: byRevision}}
+			apart := []corev1.PodAffinityTerm{{LabelSelector: &metav1.LabelSelector{}, MismatchLabelKeys: byRevision}}
+			spec.Affinity = &corev1.Affinity{PodAntiAffinity: &corev1.PodAntiAffinity{RequiredDuringSchedulingIgnoredDuringExecution: apart}}
+			kept := shop.OutdatedPod(db, 0, "a")
+			kept.Spec = *spec.DeepCopy()
+			if err := mutate(kept); err != nil {
+				t.Fatal(err)
+			}
+			tc.release(spec)
+			preview, err := previewOf(t, db, kept, func(p *corev1.Pod) error {
+				if tc.rejects(p) {
+					return forbidden(cause)
+				}
+				return mutate(p)
+			})
+			if err != nil || strings.Contains(preview.Rejection, cause) != tc.counts {
+				t.Errorf("%s, with %s: the rejection is %q, error %v", cause, mutation, preview.Rejection, err)
+			}
+		}
+	}
+}
+
+func TestARejectionCountsIfTheReleaseHasRemovedWhatAPolicyDemands(t *testing.T) {
+	t.Parallel()
+	db := shop.StatefulSet()
+	kept := shop.OutdatedPod(db, 0, "a")
+	kept.Labels["team"] = "shop"
+	preview, err := previewOf(t, db, kept, func(p *corev1.Pod) error {
+		if p.Labels["team"] == "" {
+			return forbidden("no team")
+		}
+		return nil
+	})
+	if err != nil || !strings.Contains(preview.Rejection, "no team") {
+		t.Errorf("the rejection is %q, error %v", preview.Rejection, err)
 	}
 }
