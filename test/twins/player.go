@@ -9,6 +9,7 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -22,8 +23,12 @@ import (
 	"github.com/pullpace/pace/test/twins/play"
 )
 
-// firstHostPort lies below the ports of Services and of outgoing connections.
-const firstHostPort = 20000
+const (
+	// firstHostPort lies below the ports of Services and of outgoing connections.
+	firstHostPort = 20000
+	// endsWithin exceeds a kubelet's longest back-off of 5 minutes.
+	endsWithin = 6 * time.Minute
+)
 
 // A player plays histories on one real cluster.
 type player struct {
@@ -45,7 +50,7 @@ func (p *player) Play(ctx context.Context, t play.Trial) play.Report {
 	defer lock.Unlock()
 	number := p.pairs.Add(1)
 	lab := p.lab.ForCase(fmt.Sprintf("%s-%d", t.Name, number))
-	options := play.Options{Name: lab.Case, HostPort: firstHostPort + 2*number, Mode: t.Mode, Trace: &play.Trace{}}
+	options := play.Options{Name: lab.Case, HostPort: firstHostPort + 2*number, Mode: t.Mode, EndsWithin: endsWithin, Trace: &play.Trace{}}
 	result, err := play.Play(ctx, &realCluster{lab: lab, stages: map[string]*stage.Stage{}}, t.History, options)
 	report := play.Report{Result: result, Trace: options.Trace.String(), Err: err}
 	if ctx.Err() != nil {

@@ -23,6 +23,8 @@ import (
 )
 
 const (
+	// endsWithin exceeds twice a controller's longest back-off of 1,000 s, so that a late end is not taken for none.
+	endsWithin = 40 * time.Minute
 	// hangsAfter is in real time, and far more than the longest history needs on a busy machine.
 	hangsAfter = 5 * time.Minute
 	// kubernetesLogVariable sends the log of Kubernetes' components to standard error.
@@ -50,9 +52,14 @@ func newPlayer() (*player, error) {
 }
 
 func (p *player) addLog(_, record string) {
-	if trace := p.trace.Load(); trace != nil {
+	if trace := p.trace.Load(); trace != nil && !isAboutShutdown(record) {
 		trace.Add("log", strings.TrimSpace(record))
 	}
+}
+
+// isAboutShutdown reports whether a record is one of those that controller-runtime logs for each of its parts.
+func isAboutShutdown(record string) bool {
+	return strings.Contains(record, "Stopping and waiting for") || strings.Contains(record, "Wait completed")
 }
 
 func (p *player) play(t *testing.T, trial play.Trial) (report play.Report) {
@@ -77,7 +84,7 @@ func (p *player) play(t *testing.T, trial play.Trial) (report play.Report) {
 	p.trace.Store(trace)
 	report.Err = p.lab.Run(t, options, func(ctx context.Context, c *cluster.Cluster) (err error) {
 		defer p.trace.Store(nil)
-		report.Result, err = play.Play(ctx, c, trial.History, play.Options{Name: "history", HostPort: 20000, Mode: trial.Mode, Trace: trace})
+		report.Result, err = play.Play(ctx, c, trial.History, play.Options{Name: "history", HostPort: 20000, Mode: trial.Mode, EndsWithin: endsWithin, Trace: trace})
 		return err
 	})
 	report.Trace = trace.String()

@@ -16,8 +16,8 @@ const (
 	measureEvery = 100 * time.Millisecond
 	// settlesWithin lets the last step show its effect before a workload counts as rolled out.
 	settlesWithin = 3 * time.Second
-	// endsWithin exceeds a kubelet's longest back-off of 5 minutes.
-	endsWithin = 6 * time.Minute
+	// startsWithin is ample for a busy machine.
+	startsWithin = 6 * time.Minute
 	// cleanedWithin is ample for one scheduling cycle.
 	cleanedWithin = 30 * time.Second
 )
@@ -29,6 +29,8 @@ type Options struct {
 	// HostPort is the first of two ports that no other history on the cluster uses.
 	HostPort int32
 	Mode     Mode
+	// EndsWithin is how long the workloads have to be rolled out once all trouble has ended.
+	EndsWithin time.Duration
 	// Trace gets the steps, and what happens to the pods.
 	Trace *Trace
 }
@@ -99,7 +101,7 @@ func (p *pair) play(ctx context.Context) (Result, error) {
 
 // patience is how long both sides have to end after the last step. Under a rate limit, pods can fail in one window after another.
 func (p *pair) patience() time.Duration {
-	return endsWithin + failsafeDelay(p.history) + 5*p.history.Limit.Window
+	return p.options.EndsWithin + failsafeDelay(p.history) + 5*p.history.Limit.Window
 }
 
 // take takes a step on both sides.
@@ -124,7 +126,7 @@ func (p *pair) take(ctx context.Context, step history.Step) error {
 }
 
 func (p *pair) start(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, endsWithin)
+	ctx, cancel := context.WithTimeout(ctx, startsWithin)
 	defer cancel()
 	if err := errors.Join(p.paced.create(ctx, !p.options.Mode.Noise), p.twin.create(ctx, false)); err != nil {
 		return err

@@ -7,15 +7,12 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"strconv"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	cmdutil "k8s.io/kubectl/pkg/cmd/util"
-	"k8s.io/kubectl/pkg/polymorphichelpers"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/test/e2e/stage"
@@ -170,35 +167,6 @@ func (s *side) repairVersions(ctx context.Context) (err error) {
 func (s *side) rollOut(ctx context.Context, next version) error {
 	s.previous = s.wanted.version
 	return s.change(ctx, func(w *wanted) { w.version = next })
-}
-
-// undo runs the code of `kubectl rollout undo`, and then wants whichever version that has chosen.
-func (s *side) undo(ctx context.Context) error {
-	workload := s.workload()
-	kind, err := s.client.GroupVersionKindFor(workload)
-	if err != nil {
-		return err
-	}
-	_, clientset := s.cluster.Clients()
-	rollbacker, err := polymorphichelpers.RollbackerFor(kind.GroupKind(), clientset)
-	if err != nil {
-		return err
-	}
-	if _, err := rollbacker.Rollback(workload, nil, 0, cmdutil.DryRunNone); err != nil {
-		s.guard.report(UndoesWrongly, err.Error())
-		return s.rollOut(ctx, s.previous)
-	}
-	if err := s.client.Get(ctx, client.ObjectKeyFromObject(workload), workload); err != nil {
-		return err
-	}
-	number, err := strconv.Atoi(templateOf(workload).Annotations[annotationVersion])
-	if err != nil {
-		return fmt.Errorf("reading the version after the undo: %w", err)
-	}
-	s.guard.checkUndo(number, s.previous.number, s.pods(isLive))
-	s.previous = s.wanted.version
-	s.wanted.version = s.versions[number]
-	return nil
 }
 
 // change patches only the fields that differ, as kubectl does.

@@ -51,6 +51,8 @@ import (
 const (
 	// workers is the number for each controller. Each side has only a few workloads.
 	workers = 2
+	// recountQuotasEvery is 5 minutes by default. A count that a race has left too high would stall one side for that long, by chance.
+	recountQuotasEvery = 2 * time.Second
 	// never is the period of resyncs and of discovery, as the resources do not change.
 	never = 24 * time.Hour
 )
@@ -153,7 +155,7 @@ func (p *controlPlane) addNamespaceControllers(ctx context.Context) error {
 	}
 	quotas, quotasErr := resourcequota.NewController(ctx, &resourcequota.ControllerOptions{
 		QuotaClient: p.clientOf(ctx, "resourcequota-controller").CoreV1(), ResourceQuotaInformer: core.ResourceQuotas(),
-		ResyncPeriod: controller.StaticResyncPeriodFunc(5 * time.Minute), ReplenishmentResyncPeriod: controller.NoResyncPeriodFunc,
+		ResyncPeriod: controller.StaticResyncPeriodFunc(recountQuotasEvery), ReplenishmentResyncPeriod: controller.NoResyncPeriodFunc,
 		Registry: generic.NewRegistry(evaluators.Evaluators()), IgnoredResourcesFunc: evaluators.IgnoredResources, UpdateFilter: quotainstall.DefaultUpdateFilter(),
 		DiscoveryFunc: ownedResources{}.ServerPreferredResources, InformerFactory: p.genericCaches(ctx), InformersStarted: p.started,
 	})

@@ -1,0 +1,72 @@
+//go:build linux
+
+package play
+
+import (
+	"context"
+	"fmt"
+	"regexp"
+	"strconv"
+
+	corev1 "k8s.io/api/core/v1"
+	cmdutil "k8s.io/kubectl/pkg/cmd/util"
+	"k8s.io/kubectl/pkg/polymorphichelpers"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/pullpace/pace/pacer/gate"
+)
+
+// undo runs the code of `kubectl rollout undo`, and then wants whichever version that has chosen.
+func (s *side) undo(ctx context.Context) error {
+	workload := s.workload()
+	kind, err := s.client.GroupVersionKindFor(workload)
+	if err != nil {
+		return err
+	}
+	_, clientset := s.cluster.Clients()
+	rollbacker, err := polymorphichelpers.RollbackerFor(kind.GroupKind(), clientset)
+	if err != nil {
+		return err
+	}
+	revision, err := s.advisedRevision(ctx)
+	if err != nil {
+		return err
+	}
+	if _, err := rollbacker.Rollback(workload, nil, revision, cmdutil.DryRunNone); err != nil {
+		s.guard.report(UndoesWrongly, err.Error())
+		return s.rollOut(ctx, s.previous)
+	}
+	if err := s.client.Get(ctx, client.ObjectKeyFromObject(workload), workload); err != nil {
+		return err
+	}
+	number, err := strconv.Atoi(templateOf(workload).Annotations[annotationVersion])
+	if err != nil {
+		return fmt.Errorf("reading the version after the undo: %w", err)
+	}
+	s.guard.checkUndo(number, s.previous.number, s.pods(isLive))
+	s.previous = s.wanted.version
+	s.wanted.version = s.versions[number]
+	return nil
+}
+
+var undoAdvice = regexp.MustCompile(`kubectl rollout undo \S+ -n \S+ --to-revision=(\d+)`)
+
+// advisedRevision returns the revision that Pace names in the Events of a held rollout, or 0 for a plain undo. Where a plain undo would go
+// wrong, Pace must have said so.
+func (s *side) advisedRevision(ctx context.Context) (int64, error) {
+	if len(s.pods(func(p *corev1.Pod) bool { return isLive(p) && gate.Kept(p) })) == 0 {
+		return 0, nil
+	}
+	var events corev1.EventList
+	if err := s.client.List(ctx, &events, client.InNamespace(s.stage.Name)); err != nil {
+		return 0, fmt.Errorf("listing Events: %w", err)
+	}
+	var newest int64
+	for _, e := range events.Items {
+		if advice := undoAdvice.FindStringSubmatch(e.Message); advice != nil {
+			revision, _ := strconv.ParseInt(advice[1], 10, 64) // it has only digits
+			newest = max(newest, revision)
+		}
+	}
+	return newest, nil
+}
