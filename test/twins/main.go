@@ -32,7 +32,7 @@ func main() {
 	defer stop()
 	log.SetLogger(logr.Discard())
 	klog.SetLogger(logr.Discard())
-	s := settings{campaign: play.Campaign{Histories: 150, Parallel: 8, Attempts: 1, OnlyReal: true, Out: os.Stdout}}
+	s := settings{campaign: play.Campaign{Histories: 150, Parallel: 8, OnlyReal: true, Out: os.Stdout}}
 	s.campaign.AddFlags(flag.CommandLine)
 	flag.BoolVar(&s.setup.WithoutPacing, "without-pacing", false, "install Pace with --without-pacing")
 	flag.StringVar(&s.commit, "commit", "", "install this commit of Pace instead of the working tree")

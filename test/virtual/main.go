@@ -40,12 +40,12 @@ func main() {
 	if os.Getenv(workerVariable) != "" {
 		serveTrials()
 	}
-	s := settings{campaign: play.Campaign{Histories: 1000, Parallel: runtime.GOMAXPROCS(0), Attempts: 3, Out: os.Stdout}}
+	s := settings{campaign: play.Campaign{Histories: 1000, Parallel: runtime.GOMAXPROCS(0), Replays: 4, Out: os.Stdout}}
 	s.campaign.AddFlags(flag.CommandLine)
 	flag.BoolVar(&s.campaign.OnlyReal, "real", false, "skip the seeds that the real cluster skips, and install Pace as it does")
 	flag.BoolVar(&s.setup.WithoutPacing, "without-pacing", false, "install Pace with --without-pacing; otherwise a quarter of the drawn histories do")
 	flag.StringVar(&s.setup.Kubernetes, "kubernetes", "", "version whose feature gates apply, from 1.32 on; by default the newest, or a drawn one")
-	flag.IntVar(&s.worsePerMille, "worse", 1, "how many of 1,000 histories may be worse than their twins")
+	flag.IntVar(&s.worsePerMille, "worse", 1, "how many of 1,000 histories may be worse than their twins in most replays")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()

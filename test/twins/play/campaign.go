@@ -53,8 +53,9 @@ type Campaign struct {
 	// These skip some of the drawn histories.
 	OnlyWebhooks, OnlyReal, OnlyShared bool
 	Mode                               Mode
-	// Attempts is how often a smaller history is played before it counts as passed, because a race does not show each time.
-	Attempts int
+	// Replays is how often a history is played again, if that is cheap. A history that is worse than its twin is then put down to chance
+	// unless most replays are worse too. A broken invariant always counts.
+	Replays int
 	Out      io.Writer
 }
 
@@ -101,41 +102,62 @@ func (c *Campaign) Trials(texts []string, given Setup, setupOf func(seed uint64)
 // A Tally counts trials by their verdicts.
 type Tally map[Verdict]int
 
-// Run plays each trial once, and then shrinks those that failed.
+// Run plays each trial, and then shrinks those that failed.
 func (c *Campaign) Run(ctx context.Context, player Player, trials []Trial) (Tally, error) {
 	began := time.Now()
-	reports := make([]Report, len(trials))
+	verdicts := make([]Verdict, len(trials))
+	failures := make([]Report, len(trials))
 	workqueue.ParallelizeUntil(ctx, c.Parallel, len(trials), func(i int) {
-		reports[i] = player.Play(ctx, trials[i])
-		if ctx.Err() == nil {
-			c.print(trials[i], reports[i])
+		report := player.Play(ctx, trials[i])
+		verdicts[i] = report.Verdict()
+		if verdicts[i] == Worse && !c.isWorseAgain(ctx, player, trials[i]) {
+			verdicts[i] = WorseOnce
 		}
-		if !reports[i].Verdict().isFailure() {
-			reports[i].Trace = ""
+		if verdicts[i].isFailure() {
+			failures[i] = report
+		}
+		if ctx.Err() == nil {
+			c.print(trials[i], verdicts[i], report)
 		}
 	})
 	took := time.Since(began)
-	tally := Tally{}
-	for _, r := range reports {
-		tally[r.Verdict()]++
-	}
 	workqueue.ParallelizeUntil(ctx, c.Parallel, len(trials), func(i int) {
-		if reports[i].Verdict().isFailure() {
-			c.explain(ctx, player, trials[i], reports[i])
+		if verdicts[i].isFailure() {
+			c.explain(ctx, player, trials[i], verdicts[i], failures[i])
 		}
 	})
 	if ctx.Err() != nil {
 		return nil, ctx.Err()
 	}
-	fmt.Fprintf(c.Out, "twins histories=%d failures=%d broken=%d worse=%d errors=%d stalled_without_pace_too=%d seconds=%.0f\n",
-		len(trials), tally[Broken]+tally[Worse], tally[Broken], tally[Worse], tally[Unplayed], tally[Stalled], took.Seconds())
+	tally := Tally{}
+	for _, v := range verdicts {
+		tally[v]++
+	}
+	fmt.Fprintf(c.Out, "twins histories=%d failures=%d broken=%d worse=%d worse_once=%d errors=%d stalled_without_pace_too=%d seconds=%.0f\n",
+		len(trials), tally[Broken]+tally[Worse]+tally[WorseOnce], tally[Broken], tally[Worse], tally[WorseOnce], tally[Unplayed], tally[Stalled], took.Seconds())
 	return tally, nil
 }
 
-func (c *Campaign) print(t Trial, r Report) {
-	line := fmt.Sprintf("%-8s %s  pace: %s  twin: %s  %s\n", r.Verdict(), t.Name, r.Result.Paced, r.Result.Twin, t.History)
+// isWorseAgain reports whether more than half of the replays fail, and stops as soon as that is clear.
+func (c *Campaign) isWorseAgain(ctx context.Context, player Player, t Trial) bool {
+	if c.Replays == 0 {
+		return true
+	}
+	failed, passed := 0, 0
+	for 2*failed <= c.Replays && 2*passed < c.Replays {
+		if player.Play(ctx, t).Verdict().isFailure() {
+			failed++
+		} else {
+			passed++
+		}
+	}
+	return 2*failed > c.Replays
+}
+
+func (c *Campaign) print(t Trial, v Verdict, r Report) {
+	line := fmt.Sprintf("%-8s %s  pace: %s  twin: %s  %s\n", v, t.Name, r.Result.Paced, r.Result.Twin, t.History)
 	if r.Err != nil {
-		line = fmt.Sprintf("%-8s %s  %s\n  %v\n", r.Verdict(), t.Name, t.History, r.Err)
+		line = fmt.Sprintf("%-8s %s  %s\n  %v\n", v, t.Name, t.History, r.Err)
 	}
 	if c.Trace {
 		line += r.Trace
@@ -144,21 +166,20 @@ func (c *Campaign) print(t Trial, r Report) {
 }
 
 // explain prints how a history has failed, the trace of its smallest form, and the commands that replay that.
-func (c *Campaign) explain(ctx context.Context, player Player, failed Trial, report Report) {
+func (c *Campaign) explain(ctx context.Context, player Player, failed Trial, v Verdict, report Report) {
 	smallest := failed
 	fault := report.Result.Faults()[0]
-	if c.Shrink {
+	if c.Shrink && v != WorseOnce {
 		smallest.Name += "-shrunk"
 		smallest.History = history.Shrink(failed.History, func(h history.History) bool {
 			attempt := smallest
 			attempt.History = h
-			for range c.Attempts {
-				if r := player.Play(ctx, attempt); r.Err == nil && r.Result.Has(fault) {
-					report = r
-					return true
-				}
+			r := player.Play(ctx, attempt)
+			fails := r.Err == nil && r.Result.Has(fault)
+			if fails {
+				report = r
 			}
-			return false
+			return fails
 		})
 	}
 	text := fmt.Sprintf("\nIn %s, Pace %s.\n  pace: %s  twin: %s\n%sTo replay it, run:\n", failed.Name, report.Result.Failure(),

@@ -136,8 +136,8 @@ func (p *pair) start(ctx context.Context) error {
 		state := fmt.Sprintf("%d pods are missing with Pace, and %d without", p.paced.state.missing, p.twin.state.missing)
 		return p.paced.state.isRolledOut && p.twin.state.isRolledOut, state, err
 	})
-	if err == nil && p.history.Has(history.MinReady) {
-		err = stage.Pass(ctx, (minReadySeconds+1)*time.Second)
+	if err == nil { // until the pods are available, and their controllers know so
+		err = stage.Pass(ctx, settlesWithin+time.Duration(p.paced.minReady())*time.Second)
 	}
 	p.began = time.Now()
 	p.measuredAt = p.began

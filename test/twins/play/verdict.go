@@ -136,7 +136,10 @@ const (
 	Passed   Verdict = "ok"
 )
 
-func (v Verdict) isFailure() bool { return v == Broken || v == Worse }
+// WorseOnce is the verdict of a campaign on a history that was worse than its twin, but not in most of its replays.
+const WorseOnce Verdict = "once"
+
+func (v Verdict) isFailure() bool { return v == Broken || v == Worse || v == WorseOnce }
 
 // Verdict judges a trial.
 func (r Report) Verdict() Verdict {
