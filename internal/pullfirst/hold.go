@@ -130,8 +130,10 @@ type Hold struct {
 	// seen is Facts.PrePull as of the last transition, and seenAt is when that changed.
 	seen   PrePull
 	seenAt time.Time
-	// hasFailed outlasts the pre-pull pod that failed. Only a successful pull clears it.
+	// hasFailed outlasts the pre-pull pod that failed. A successful pull clears it, and so does hasRecovered if no node can try again.
 	hasFailed bool
+	// hasRecovered says that the registry has begun to serve the images since the last pre-pull failed.
+	hasRecovered bool
 	// blocked says that a pre-pull of the rollout fails, which suspends the deadline.
 	blocked bool
 	// doubt is what the last conclusive probe had against the images.

@@ -101,3 +101,36 @@ func TestASearchTriesAFewNodesAndThenReturnsToTheFirst(t *testing.T) {
 		}
 	}
 }
+
+func TestAFailedHoldWithoutAnotherPrePullEndsWhenTheRegistryRecovers(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		facts []Facts
+		want  core.Reason
+	}{
+		"the missing tag is pushed": {
+			facts: []Facts{{PrePull: Failed, Probe: ImageMissing}, {PrePull: Failed}, {PrePull: InQueue}, {PrePull: Skipped}},
+			want:  core.Budget,
+		},
+		"it is pushed after the pre-pull pod has gone": {
+			facts: []Facts{{PrePull: Failed, Probe: ImageMissing}, {PrePull: Skipped, Probe: ImageMissing}, {PrePull: Skipped}},
+			want:  core.Budget,
+		},
+		"no probe has ever seen the cause": {
+			facts: []Facts{{PrePull: Failed}, {PrePull: Skipped}},
+		},
+		"the node fails again after the push": {
+			facts: []Facts{{PrePull: Failed, Probe: ImageMissing}, {PrePull: Failed}, {PrePull: Created}, {PrePull: Failed}, {PrePull: Skipped}},
+		},
+	} {
+		r := Rollout{Holds: []Hold{held(Created, 0)}}
+		for i, facts := range tc.facts {
+			facts.Probed = true
+			r.Holds[0].Facts = facts
+			r.Holds, _ = r.Next(began.Add(time.Duration(i) * time.Second))
+		}
+		if got := r.Holds[0].Reason(); got != tc.want {
+			t.Errorf("%s: the hold ends with %q, want %q", name, got, tc.want)
+		}
+	}
+}

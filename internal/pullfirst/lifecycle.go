@@ -146,6 +146,7 @@ func (h Hold) startsWithin() time.Duration {
 // observe returns the hold in the state that its own facts lead to.
 func (h Hold) observe(now time.Time) Hold {
 	if h.Facts.PrePull != h.seen || h.seenAt.IsZero() || h.state == Retrying {
+		h.hasRecovered = h.hasRecovered && h.Facts.PrePull != Failed
 		h.seen = h.Facts.PrePull
 		h.seenAt = now
 	}
@@ -154,7 +155,10 @@ func (h Hold) observe(now time.Time) Hold {
 		recovered = h.doubt != "" && h.Facts.Probe == ""
 		h.doubt = h.Facts.Probe
 	}
-	h.hasFailed = h.seen == Failed || h.hasFailed && h.seen != Succeeded
+	h.hasRecovered = recovered || h.hasRecovered && h.doubt == ""
+	// Example: a node fails to pull a missing tag, and is then drained. Once the tag is pushed, only the probe can tell.
+	isCured := h.hasRecovered && (h.seen == Skipped || h.seen == NoNode)
+	h.hasFailed = h.seen == Failed || h.hasFailed && h.seen != Succeeded && !isCured
 	switch next := h.stateAfter(now.Sub(h.seenAt), recovered); {
 	case h.Facts.Rejected && (next == Unproven || next == Pulled):
 		h.state = Rejected
