@@ -197,7 +197,9 @@ func (w *Webhook) deletionOf(ctx context.Context, rules *ruleset.Rules, user str
 	cached := empty()
 	// Most deletions are those of rolling updates and scale-downs, and cost no request.
 	wasHeld := gate.Kept(pod) || w.rollouts.heldLately(w.Clock.Now(), owner)
-	if tryGet(ctx, w.Client, key, cached, client.UnsafeDisableDeepCopy) && owner.Kind == "Deployment" && !wasHeld {
+	isCached := tryGet(ctx, w.Client, key, cached, client.UnsafeDisableDeepCopy)
+	// If Pace has changed the strategy, the deletion may follow from its restoring that, which the cache does not show yet.
+	if deployment, isDeployment := cached.(*appsv1.Deployment); isCached && isDeployment && !wasHeld && !workload.IsAltered(deployment) {
 		if _, mode := rules.PullFirst(cached, d.Namespace); mode == "" {
 			return d
 		}

@@ -699,3 +699,17 @@ func terminate(o metav1.Object) {
 	o.SetDeletionTimestamp(&metav1.Time{Time: shop.Start})
 	o.SetFinalizers([]string{metav1.FinalizerDeleteDependents})
 }
+
+func TestADeletionIsHeldAlthoughTheCacheStillShowsTheStrategyThatPaceImposed(t *testing.T) {
+	t.Parallel()
+	web, old := shop.Replacing(shop.Surge(1))
+	web.Spec.Strategy.RollingUpdate.MaxUnavailable = new(intstr.FromString("100%"))
+	pod := shop.OutdatedPod(old, 0, "a")
+	imposed := web.DeepCopy()
+	gate.Impose(imposed, true, nil)
+	d := makeDeleting(t, interceptor.Funcs{}, imposed, old.DeepCopy(), pod.DeepCopy())
+	d.webhook.Live = shop.Cluster(web, old, pod).Build()
+	if d.ask(replicaSetController, pod).Allowed {
+		t.Error("the deletion passes")
+	}
+}
