@@ -107,7 +107,7 @@ rules:
 - apiGroups: [""]
   resources: [secrets]
   verbs: [get, list, watch, create, update, patch]
-# Leader election and the heartbeat.
+# Leader election, the heartbeat, and the deadlines of drains.
 - apiGroups: [coordination.k8s.io]
   resources: [leases]
   verbs: [get, list, watch, create, update, patch]
