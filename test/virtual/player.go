@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"regexp"
 	"runtime/debug"
 	"strings"
 	"sync/atomic"
@@ -52,15 +53,13 @@ func newPlayer() (*player, error) {
 }
 
 func (p *player) addLog(_, record string) {
-	if trace := p.trace.Load(); trace != nil && !isAboutShutdown(record) {
+	if trace := p.trace.Load(); trace != nil && !routineLog.MatchString(record) {
 		trace.Add("log", strings.TrimSpace(record))
 	}
 }
 
-// isAboutShutdown reports whether a record is one of those that controller-runtime logs for each of its parts.
-func isAboutShutdown(record string) bool {
-	return strings.Contains(record, "Stopping and waiting for") || strings.Contains(record, "Wait completed")
-}
+// routineLog matches what controller-runtime logs for each of its parts when a replica starts, stops or is killed.
+var routineLog = regexp.MustCompile("Stopping and waiting for|Wait completed|Webhook is disabled|the process has ended")
 
 func (p *player) play(t *testing.T, trial play.Trial) (report play.Report) {
 	// Virtual time stands still while a goroutine waits for a mutex whose holder sleeps, and nothing else would tell.

@@ -35,6 +35,8 @@ func (h History) validateWorkload() error {
 		return errors.New("only a rolling StatefulSet has a partition or a bare strategy")
 	case h.Has(MaxUnavailable) && !h.Kind.isRollingSet() && h.Kind != DaemonSet:
 		return errors.New("max-unavailable needs a rolling StatefulSet or a DaemonSet without a surge")
+	case h.Has(BareStrategy) && h.Kind == Parallel:
+		return errors.New("with a bare strategy, a Parallel StatefulSet of Kubernetes 1.37 can create and delete an old pod for ever")
 	case h.Has(BareStrategy) && h.Has(Partition, MaxUnavailable):
 		return errors.New("a bare strategy has no other fields")
 	case h.Has(PodQuota, CPUQuota) && (h.Others > 0 || h.Does(Job)):

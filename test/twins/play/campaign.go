@@ -56,7 +56,7 @@ type Campaign struct {
 	// Replays is how often a history is played again, if that is cheap. A history that is worse than its twin is then put down to chance
 	// unless most replays are worse too. A broken invariant always counts.
 	Replays int
-	Out      io.Writer
+	Out     io.Writer
 }
 
 // longestReal is the longest history that is drawn for a real cluster.

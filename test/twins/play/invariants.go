@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/test/twins/history"
 )
 
@@ -21,6 +22,7 @@ type Fault string
 const (
 	NeverEnds     Fault = "never ends"
 	LeavesMarks   Fault = "leaves marks"
+	OutlastsPace  Fault = "keeps a pod beyond the failsafe's deadline"
 	LosesPod      Fault = "loses a pod to a broken release"
 	BlocksDrain   Fault = "blocks a drain beyond maxDrainHold"
 	DeniesInVain  Fault = "denies a safe eviction"
@@ -34,7 +36,7 @@ type Violation struct {
 }
 
 const (
-	// reactsWithin is how long after a broken release a pod may still go for the previous one.
+	// reactsWithin is how long Pace and the controllers may take to act on a change.
 	reactsWithin = 2 * time.Second
 	// recoversWithin is how long the controller may be away after a crash or a lost node: 50 s until a node is NotReady, and 15 s for
 	// the leader's Lease.
@@ -54,12 +56,19 @@ type guard struct {
 	// excused has the pods that a step has removed, and surplus is how many more may go for a scale-down.
 	excused map[types.UID]bool
 	surplus int
-	// brokenSince is since when the wanted version is broken, or zero.
-	brokenSince time.Time
+	// version is the wanted one, and isBroken whether it lacks its image or its ServiceAccount.
+	version  int
+	isBroken bool
+	// overlapsUntil is until when a pod may still go for a sound release that the wanted version has interrupted.
+	overlapsUntil time.Time
+	// failingSince is since when Pace has marked the wanted version as failing, or zero.
+	failingSince time.Time
 	// paceLeft says that Pace has been stopped or removed, which ends its holds. After a crash, it fails open until awayUntil.
 	paceLeft  bool
 	awayUntil time.Time
-	denials   map[string]denial // by the name of the pod
+	// freedBy is when the failsafe must have ended all holds, or zero while the controller runs.
+	freedBy time.Time
+	denials map[string]denial // by the name of the pod
 }
 
 // A denial is an eviction that Pace has denied while some version was wanted.
@@ -82,12 +91,22 @@ func (g *guard) report(fault Fault, detail string) {
 
 func (g *guard) excuse(p *corev1.Pod) { g.excused[p.UID] = true }
 
+// noteUnready excuses a pod unless the release is already known to fail, because replacing it is a repair.
+func (g *guard) noteUnready(p *corev1.Pod) {
+	if g.failingSince.IsZero() || time.Since(g.failingSince) < reactsWithin {
+		g.excuse(p)
+	}
+}
+
 func (g *guard) notePace(verb history.Verb) {
 	switch verb {
 	case history.PaceCrashes:
 		g.awayUntil = time.Now().Add(recoversWithin)
 	case history.ControllerStops, history.PaceStops, history.PaceRemoved:
 		g.paceLeft = true
+		g.freedBy = time.Now().Add(v1alpha1.FailsafeWithin)
+	case history.PaceStarts:
+		g.freedBy = time.Time{}
 	}
 }
 
@@ -97,22 +116,25 @@ func (g *guard) noteDeniedEviction(p *corev1.Pod, wantedVersion int) {
 
 // checkPods compares the live pods of the workload with those of the last look.
 func (g *guard) checkPods(live []*corev1.Pod, w wanted, broken map[int]bool) {
-	switch {
-	case !broken[w.version.number]:
-		g.brokenSince = time.Time{}
-	case g.brokenSince.IsZero():
-		g.brokenSince = time.Now()
-	}
+	g.noteVersion(live, w.version.number, broken[w.version.number])
 	before := g.running
 	g.running = map[types.UID]*corev1.Pod{}
 	for _, p := range live {
 		if before[p.UID] != nil || serves(p) {
 			g.running[p.UID] = p
 		}
+		if before[p.UID] != nil && !serves(p) {
+			g.noteUnready(p)
+		}
+		if gate.Kept(p) && !g.freedBy.IsZero() && time.Now().After(g.freedBy) {
+			g.report(OutlastsPace, p.Name)
+		}
 		// A StatefulSet's pod returns under its name. If it returns with the old template, the broken one was no reason to keep it.
-		d, wasDenied := g.denials[p.Name]
-		if wasDenied && d.pod != p.UID && d.version == w.version.number && versionOf(p) != d.version {
-			g.report(DeniesInVain, fmt.Sprintf("%s has returned with version %d", p.Name, versionOf(p)))
+		if d, wasDenied := g.denials[p.Name]; wasDenied && d.pod != p.UID {
+			delete(g.denials, p.Name)
+			if d.version == w.version.number && versionOf(p) != d.version {
+				g.report(DeniesInVain, fmt.Sprintf("%s has returned with version %d", p.Name, versionOf(p)))
+			}
 		}
 	}
 	for uid, p := range before {
@@ -126,11 +148,36 @@ func (g *guard) checkPods(live []*corev1.Pod, w wanted, broken map[int]bool) {
 	}
 }
 
+func (g *guard) noteVersion(live []*corev1.Pod, version int, isBroken bool) {
+	if version != g.version {
+		for _, p := range g.running {
+			if !g.isBroken && versionOf(p) != g.version {
+				g.overlapsUntil = time.Now().Add(reactsWithin)
+			}
+			if !serves(p) {
+				g.excuse(p)
+			}
+		}
+		g.failingSince = time.Time{}
+	}
+	g.version = version
+	g.isBroken = isBroken
+	fails := slices.ContainsFunc(live, func(p *corev1.Pod) bool {
+		mark, _ := gate.DeletionOf(p)
+		return mark.State == v1alpha1.DeletionFailing
+	})
+	switch {
+	case !fails:
+		g.failingSince = time.Time{}
+	case g.failingSince.IsZero():
+		g.failingSince = time.Now()
+	}
+}
+
 // mustKeep reports whether the manual promises that a pod's controller cannot delete it now.
 func (g *guard) mustKeep(p *corev1.Pod) bool {
 	failsOpen := time.Now().Before(g.awayUntil) && p.Labels[v1alpha1.LabelFailing] == ""
-	isBroken := !g.brokenSince.IsZero() && time.Since(g.brokenSince) > reactsWithin
-	return g.history.Kind.DeletesFirst() && isBroken && !g.paceLeft && !failsOpen
+	return g.history.Kind.DeletesFirst() && g.isBroken && time.Now().After(g.overlapsUntil) && !g.paceLeft && !failsOpen
 }
 
 // checkDrain judges an eviction that Pace has denied some time after the drain's first denial.

@@ -46,9 +46,17 @@ func actOnPace(ctx context.Context, cluster Cluster, verb history.Verb) error {
 	return c.Delete(ctx, &corev1.Namespace{ObjectMeta: objectMeta("", v1alpha1.Namespace)})
 }
 
+func stopsController(h history.History) bool {
+	return h.Does(history.ControllerStops, history.PaceStops, history.PaceRemoved)
+}
+
+func endsWithoutController(h history.History) bool {
+	return stopsController(h) && !h.Does(history.PaceStarts)
+}
+
 // failsafeDelay returns for how long holds may outlast the controller. This is the documented exception to failing open.
 func failsafeDelay(h history.History) time.Duration {
-	if h.Does(history.ControllerStops) && !h.Does(history.PaceStarts) {
+	if h.Does(history.ControllerStops) && endsWithoutController(h) {
 		return v1alpha1.FailsafeWithin
 	}
 	return 0

@@ -161,11 +161,7 @@ func (p *pair) measureFor(ctx context.Context, d time.Duration) error {
 }
 
 func (p *pair) result() Result {
-	r := Result{History: p.history, Mode: p.options.Mode, Paced: p.paced.outcome, Twin: p.twin.outcome}
-	if !p.options.Mode.Noise {
-		r.Violations = p.paced.guard.violations
-	}
-	return r
+	return Result{History: p.history, Mode: p.options.Mode, Paced: p.paced.outcome, Twin: p.twin.outcome, Violations: p.paced.guard.violations}
 }
 
 func (p *pair) isOver() bool {

@@ -57,6 +57,7 @@ func (s *side) actOnPod(ctx context.Context, verb history.Verb) error {
 		_, err := s.evict(ctx, pod)
 		return err
 	case history.Unready, history.UnreadyOther:
+		s.guard.noteUnready(pod)
 		s.unreadyUntil[pod.Name] = time.Now().Add(unreadyFor)
 		return nil
 	case history.NodeLost, history.NodeShutsDown:

@@ -11,9 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	coreinformers "k8s.io/client-go/informers/core/v1"
 	corelisters "k8s.io/client-go/listers/core/v1"
@@ -21,7 +19,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/internal/kube/inspect"
-	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/registry"
 	"github.com/pullpace/pace/test/twins/history"
@@ -237,27 +234,4 @@ func (s *side) measure(elapsed, interval time.Duration) {
 // throttled counts the requests of the nodes that the registry has throttled.
 func (s *side) throttled() int {
 	return s.stage.Log.Throttled(registry.Filter{Host: s.stage.Host.Name(), UserAgent: stage.Runtime})
-}
-
-// leftovers names the pre-pull pods, and the objects that still have a gate or the mark of a hold.
-func (s *side) leftovers(ctx context.Context) (names []string, err error) {
-	pods, _ := s.cache.List(labels.Everything()) // a cache returns no error
-	for _, p := range pods {
-		if stage.Touched(p) && p.DeletionTimestamp == nil {
-			names = append(names, "Pod/"+p.Name)
-		}
-	}
-	for _, kind := range []string{"Deployment", "ReplicaSet"} {
-		var list metav1.PartialObjectMetadataList
-		list.SetGroupVersionKind(appsv1.SchemeGroupVersion.WithKind(kind + "List"))
-		if err := s.client.List(ctx, &list, client.InNamespace(s.stage.Name)); err != nil {
-			return nil, fmt.Errorf("listing each %s: %w", kind, err)
-		}
-		for _, o := range list.Items {
-			if o.Labels[v1alpha1.LabelHeld]+o.Annotations[v1alpha1.AnnotationSaved]+o.Annotations[v1alpha1.AnnotationRelease] != "" {
-				names = append(names, kind+"/"+o.Name)
-			}
-		}
-	}
-	return names, nil
 }

@@ -14,10 +14,15 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/test/twins/history"
 )
 
 // undo runs the code of `kubectl rollout undo`, and then wants whichever version that has chosen.
 func (s *side) undo(ctx context.Context) error {
+	// A Recreate Deployment records a revision only once its old pods have gone, so an undo can go wrong without any hold, as in Kubernetes.
+	if s.history.Kind == history.Recreate && len(s.pods(isKept)) == 0 {
+		return s.rollOut(ctx, s.previous)
+	}
 	workload := s.workload()
 	kind, err := s.client.GroupVersionKindFor(workload)
 	if err != nil {
@@ -49,12 +54,14 @@ func (s *side) undo(ctx context.Context) error {
 	return nil
 }
 
+func isKept(p *corev1.Pod) bool { return isLive(p) && gate.Kept(p) }
+
 var undoAdvice = regexp.MustCompile(`kubectl rollout undo \S+ -n \S+ --to-revision=(\d+)`)
 
 // advisedRevision returns the revision that Pace names in the Events of a held rollout, or 0 for a plain undo. Where a plain undo would go
 // wrong, Pace must have said so.
 func (s *side) advisedRevision(ctx context.Context) (int64, error) {
-	if len(s.pods(func(p *corev1.Pod) bool { return isLive(p) && gate.Kept(p) })) == 0 {
+	if len(s.pods(isKept)) == 0 {
 		return 0, nil
 	}
 	var events corev1.EventList

@@ -85,12 +85,15 @@ func (r Result) isDecided() bool {
 	return false // only the time limit tells a late end from none
 }
 
-// violations returns all broken invariants.
-func (r Result) violations() []Violation {
+// violations returns all broken invariants. Without Pace, only the end of the rollout is promised.
+func (r Result) violations() (all []Violation) {
 	if r.Twin.Ended && !r.Paced.Ended {
-		return append([]Violation{{Fault: NeverEnds}}, r.Violations...)
+		all = append(all, Violation{Fault: NeverEnds})
 	}
-	return r.Violations
+	if r.Mode.Noise {
+		return all
+	}
+	return append(all, r.Violations...)
 }
 
 // Faults returns the broken invariants, and then the ways in which Pace was worse than its twin.

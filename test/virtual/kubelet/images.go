@@ -28,6 +28,23 @@ const (
 type imageStore struct {
 	mu     sync.Mutex
 	images map[string]puller.Image
+	// pulls has a token for each image that is being pulled.
+	pulls map[string]chan struct{}
+}
+
+// beginPull waits for other pulls of an image, as containerd fetches the same content only once. It returns the function that ends the pull.
+func (s *imageStore) beginPull(ref string) (end func()) {
+	s.mu.Lock()
+	if s.pulls == nil {
+		s.pulls = map[string]chan struct{}{}
+	}
+	if s.pulls[ref] == nil {
+		s.pulls[ref] = make(chan struct{}, 1)
+	}
+	token := s.pulls[ref]
+	s.mu.Unlock()
+	token <- struct{}{}
+	return func() { <-token }
 }
 
 func (s *imageStore) get(ref string) (puller.Image, bool) {
@@ -66,7 +83,7 @@ type backOff struct {
 func (w *podWorker) ensureImage(c *container) *corev1.ContainerStateWaiting {
 	machine := w.kubelet.machine
 	ref := c.spec.Image
-	cached, has := machine.images.get(ref)
+	_, has := machine.images.get(ref)
 	if machine.Programs[ref] != nil || has && c.spec.ImagePullPolicy != corev1.PullAlways {
 		w.record(c, corev1.EventTypeNormal, "Pulled", fmt.Sprintf("Container image %q already present on machine", ref))
 		return nil
@@ -79,6 +96,8 @@ func (w *podWorker) ensureImage(c *container) *corev1.ContainerStateWaiting {
 	}
 	w.record(c, corev1.EventTypeNormal, "Pulling", fmt.Sprintf("Pulling image %q", ref))
 	began := time.Now()
+	defer machine.images.beginPull(ref)()
+	cached, _ := machine.images.get(ref)
 	sleep(w.ctx, about(downloadTakes/3))
 	image, err := puller.Pull(w.ctx, w.registryClient(ref), ref, cached)
 	if err != nil {
