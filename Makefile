@@ -9,7 +9,7 @@ export CGO_ENABLED := 0
 export RAPID_SEED ?= 1
 # A first run is mostly compiling, and the compiler spends much of it collecting garbage.
 # Benchmarks and the programs of the test cluster keep Go's default.
-check lint race demo-simulated: export GOGC ?= 400
+check lint race virtual demo-simulated: export GOGC ?= 400
 # Where micromamba is installed, these take an older Kubernetes from conda-forge to start sooner. Other targets build the newest.
 test demo: export PACE_CLUSTER_CONDA ?= 1
 
@@ -46,12 +46,15 @@ lint: ## gofmt, vet and staticcheck
 	@test -z "$$(gofmt -l $$(git ls-files '*.go'))" || { echo 'not gofmted:'; gofmt -l $$(git ls-files '*.go'); exit 1; }
 	$(GO) vet ./...
 	cd test/upstream && $(GO) vet ./...
+	cd test/virtual && $(GO) vet ./...
 	$(GO) tool staticcheck ./...
+	staticcheck=$$($(GO) tool -n staticcheck) && cd test/virtual && $$staticcheck ./...
 
 .PHONY: test
-test: lint ## lint, all unit tests, a real browser, and every use of Pace on real clusters; SEED=2 is another order of those cases
+test: lint ## lint, all unit tests, histories in virtual time, a real browser, and every use of Pace on real clusters; SEED=2 is another order of those cases
 	$(MAKE) check LONG=1
 	cd test/upstream && $(GO) test -vet=off ./... # what Pace believes of other software
+	cd test/virtual && $(GO) test -vet=off -timeout 20m ./... # fixed histories on a cluster in virtual time
 	CI=true $(GO) test -vet=off -count=1 -timeout 10m ./test/browser/...
 	$(MAKE) e2e SUITE=promises SEED=$(or $(SEED),1)
 
@@ -98,6 +101,10 @@ chaos: ## a randomised fault campaign on the real cluster; SEED repeats one
 .PHONY: twins
 twins: ## random histories on the real cluster, each with and without Pace; SEED repeats a run, HISTORIES=20 shortens it
 	$(GO) run ./test/twins $(if $(SEED),-seed $(SEED)) $(if $(HISTORIES),-histories $(HISTORIES))
+
+.PHONY: virtual
+virtual: ## the same on a cluster in virtual time, without root; SEED repeats the histories, HISTORIES=10000 draws more
+	$(GO) -C test/virtual run . $(if $(SEED),-seed $(SEED)) $(if $(HISTORIES),-histories $(HISTORIES))
 
 .PHONY: corpus
 corpus: ## days of plain workloads, ordinary workloads, scale-ups, outages, short limits, new nodes and mixed days, simulated with and without Pace; DAYS=401-600 takes others

@@ -16,7 +16,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        target: [race, corpus]
+        target: [race, corpus, virtual HISTORIES=10000]
     steps:
     - uses: actions/checkout@v5
       with:

@@ -25,11 +25,11 @@ func overlappingPods() []stage.Case {
 		releaseCase("slow-shutdown", ampleQuota(),
 			stopSlowly, start(worker()), upgradeTo(newTag), startsBeforeOldPodExits, pulledOnce, pulledBeforeDeletions),
 		releaseCase("slow-shutdown-apart", ampleQuota(),
-			stopSlowly, set(avoidsWorkers), start(worker()), upgradeTo(newTag), startsBeforeOldPodExits, pulledOnce, pulledBeforeDeletions),
+			stopSlowly, set(avoidsWorkers), start(worker()), upgradeTo(newTag), startsBeforeOldPodExits, pulledOnce, pulledBeforeDeletions).Nightly(),
 		releaseCase("kept-pod-fails", ampleQuota(),
-			start(worker()), upgradeTo(missingTag), staysUp, replacementSaysWhyItWaits, failKeptPod, kubectl("rollout", "undo", worker().String()), endsSoon),
+			start(worker()), upgradeTo(missingTag), staysUp, replacementSaysWhyItWaits, failKeptPod, kubectl("rollout", "undo", worker().String()), endsSoon).Nightly(),
 		releaseCase("quota-fits-one-pod", ampleQuota(),
-			start(worker()), fillQuota("pods=1"), upgradeTo(missingTag), staysUp, backOffReplicaSets, push(missingTag), endsSoon),
+			start(worker()), fillQuota("pods=1"), upgradeTo(missingTag), staysUp, backOffReplicaSets, push(missingTag), endsSoon).Nightly(),
 	}
 }
 

@@ -1,0 +1,110 @@
+//go:build linux
+
+package main
+
+import (
+	"cmp"
+	"slices"
+	"testing"
+
+	"github.com/pullpace/pace/test/twins/history"
+	"github.com/pullpace/pace/test/twins/play"
+)
+
+// A fixed history is played for every change. Only its invariants count, because times depend on chance.
+type fixed struct {
+	name, history string
+	setup         play.Setup
+}
+
+func (f fixed) trial(t *testing.T) play.Trial {
+	t.Helper()
+	h, err := history.Parse(f.history)
+	if err != nil {
+		t.Fatal(err)
+	}
+	f.setup.Kubernetes = cmp.Or(f.setup.Kubernetes, newestKubernetes)
+	return play.Trial{Name: f.name, History: h, Setup: f.setup}
+}
+
+// regressions have each broken an invariant.
+func regressions() []fixed {
+	small := play.Setup{WithoutPacing: true}
+	return []fixed{
+		{name: "a small installation is stopped", history: "statefulset replicas=3: break 10s pace-stops 20s release", setup: small},
+		{name: "undo of a held Recreate release", history: "recreate replicas=2: release 20s break 10s undo"},
+		{name: "undo in a small installation", history: "recreate replicas=2: break 10s undo", setup: small},
+		{name: "a drainer gives up and returns", history: "statefulset replicas=3: break 10s drain-in-tries 13m push"},
+		{name: "a drainer only taints", history: "statefulset replicas=3: break 10s drain-by-taint 13m push"},
+		{name: "a pod would return with the old template", history: "statefulset replicas=3 anti-affinity bare-strategy: break 10s drain-other 13m push"},
+		{name: "a running pod cannot be created again", history: "statefulset replicas=3 match-label-keys: break-account 20s push"},
+		{name: "a Parallel set's pod is unready", history: "statefulset-parallel replicas=3: break 10s unready-other 20s push"},
+		{name: "a Deployment's pod is unready", history: "no-surge replicas=3: break 10s unready-other 20s push"},
+		{name: "a Recreate set is sound", history: "statefulset-recreate replicas=3: release"},
+		{name: "the failsafe's update is rejected", history: "statefulset replicas=3: break 10s webhook-rejects controller-stops 10s release 6m"},
+	}
+}
+
+// ordersOfEvents has what happens to a failing hold, and how it ends.
+func ordersOfEvents() []string {
+	return []string{
+		"release",
+		"restart",
+		"break 10s push",
+		"break 10s undo",
+		"break 10s break 10s release",
+		"break-account 10s revert",
+		"break 10s evict 5s delete 10s push",
+		"outage release 20s recover",
+		"spend-quota release",
+		"webhook-fails release 20s",
+		"break 10s pace-restarts 30s push",
+		"break 10s pace-crashes 30s push",
+		"break 10s pace-removed 20s release",
+		"break 10s node-lost 90s node-returns 10s push",
+	}
+}
+
+func fixedHistories() []fixed {
+	all := regressions()
+	for _, workload := range []string{"statefulset", "daemonset", "recreate", "no-surge"} {
+		for _, steps := range ordersOfEvents() {
+			all = append(all, fixed{history: workload + " replicas=3 stop=10s sidecar: " + steps})
+		}
+	}
+	return append(all,
+		fixed{history: "no-surge replicas=2: break 10s pause 10s release 10s resume"},
+		fixed{history: "no-surge replicas=3: break 10s scale=5 10s scale=1 10s push"},
+		fixed{history: "recreate replicas=2: break 10s pause 10s resume 10s push"},
+		fixed{history: "no-surge replicas=1: break 10s fail 10s revert"},
+		fixed{history: "no-surge replicas=1 pod-quota: break 3m push"},
+		fixed{history: "statefulset replicas=3 partition volume pdb: break 70m push"},
+		fixed{history: "statefulset replicas=3 pull-secret always: break 10s push", setup: play.Setup{Kubernetes: oldestKubernetes}},
+		fixed{history: "rolling replicas=3 reported=4/1m others=2: release-others job=4 5s release"},
+		fixed{history: "no-surge replicas=3 declared=4/1m others=1: release-others release"},
+		fixed{history: "statefulset replicas=3 silent=4/1m others=1: release-others release"},
+	)
+}
+
+func TestHistories(t *testing.T) {
+	p, err := newPlayer() // a process can have only one
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, f := range fixedHistories() {
+		t.Run(cmp.Or(f.name, f.history), func(t *testing.T) {
+			report := p.play(t, f.trial(t))
+			if v := report.Verdict(); v != play.Passed && v != play.Worse {
+				t.Errorf("%s: %s %v\n%s", v, report.Result.Failure(), report.Err, report.Trace)
+			}
+		})
+	}
+	t.Run("without Pace, a broken release loses a pod", func(t *testing.T) {
+		trial := fixed{history: "statefulset replicas=3: break 10s push"}.trial(t)
+		trial.Mode.Noise = true
+		report := p.play(t, trial)
+		if !slices.Contains(report.Result.Violations, play.Violation{Fault: play.LosesPod, Detail: "app-2"}) {
+			t.Errorf("the invariant has missed the loss: %v %v\n%s", report.Result.Violations, report.Err, report.Trace)
+		}
+	})
+}
