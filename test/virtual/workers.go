@@ -127,7 +127,7 @@ func (p *workerPool) Play(ctx context.Context, trial play.Trial) play.Report {
 	report := play.Report{Result: a.Result, Trace: a.Trace}
 	switch {
 	case err != nil:
-		report.Err = fmt.Errorf("the worker has ended, with the cause on standard error: %w", err)
+		report.Err = fmt.Errorf("the worker has ended (%w); if it has printed no cause, set %s=1", err, kubernetesLogVariable)
 	case a.Error != "":
 		report.Err = errors.New(a.Error)
 	}

@@ -119,8 +119,10 @@ func (p *pair) take(ctx context.Context, step history.Step) error {
 	for _, s := range []*side{p.paced, p.twin} {
 		errs = append(errs, s.take(ctx, step))
 		// A scale-down can end between two samples. Without this, a rollout that ends at 1 s and a scale-down at 90 s would give
-		// 90 s on the side where a sample catches the surplus pod, and 1 s on the other. A step on a pod counts for the same reason.
-		s.outcome.Took = elapsed
+		// 90 s on the side where a sample catches the surplus pod, and 1 s on the other.
+		if step.Verb == history.Scale || step.Verb == history.ScaleOthers {
+			s.outcome.Took = elapsed
+		}
 	}
 	return errors.Join(errs...)
 }
