@@ -76,6 +76,8 @@ func fixedHistories() []fixed {
 		fixed{history: "no-surge replicas=2: break 10s pause 10s release 10s resume"},
 		fixed{history: "no-surge replicas=3: break 10s scale=5 10s scale=1 10s push"},
 		fixed{history: "recreate replicas=2: break 10s pause 10s resume 10s push"},
+		fixed{history: "recreate stop=40s slow-start sidecar host-port pdb: break 20s scale=3 1s restart 20s push"},
+		fixed{history: "no-surge replicas=2 stop=40s anti-affinity host-port pdb: release 2s scale=4 1s delete"},
 		fixed{history: "no-surge replicas=1: break 10s fail 10s revert"},
 		fixed{history: "no-surge replicas=1 pod-quota: break 3m push"},
 		fixed{history: "statefulset replicas=3 partition volume pdb: break 70m push"},

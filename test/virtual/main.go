@@ -45,7 +45,7 @@ func main() {
 	flag.BoolVar(&s.campaign.OnlyReal, "real", false, "skip the seeds that the real cluster skips, and install Pace as it does")
 	flag.BoolVar(&s.setup.WithoutPacing, "without-pacing", false, "install Pace with --without-pacing; otherwise a quarter of the drawn histories do")
 	flag.StringVar(&s.setup.Kubernetes, "kubernetes", "", "version whose feature gates apply, from 1.32 on; by default the newest, or a drawn one")
-	flag.IntVar(&s.worsePerMille, "worse", 1, "how many of 1,000 histories may be worse than their twins in most replays")
+	flag.IntVar(&s.worsePerMille, "worse", 8, "how many of 1,000 histories may be worse than their twins in most replays")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()

@@ -61,6 +61,8 @@ func (h History) validateSteps() error {
 		return errors.New("it has no other workloads")
 	case h.Does(drainVerbs()...) && h.Kind.IsDaemonSet():
 		return errors.New("drains leave the pods of a DaemonSet alone")
+	case h.Does(drainVerbs()...) && h.Has(Volume) && h.Has(DisruptionBudget):
+		return errors.New("a pod with a local volume cannot return to a drained node, so its disruption budget would block the drain for ever")
 	case h.count(drainVerbs()...)+h.count(NodeLost, NodeShutsDown) > 1:
 		return errors.New("only one node is drained or lost")
 	case h.Does(PaceRemoved) && h.count(paceVerbs()...) > 1:

@@ -91,6 +91,13 @@ func (g *guard) report(fault Fault, detail string) {
 
 func (g *guard) excuse(p *corev1.Pod) { g.excused[p.UID] = true }
 
+// noteFailed also forgets a denied eviction. A failed pod goes so fast that its StatefulSet may still count it, and then choose
+// another revision than after an eviction.
+func (g *guard) noteFailed(p *corev1.Pod) {
+	g.excuse(p)
+	delete(g.denials, p.Name)
+}
+
 // noteUnready excuses a pod unless the release is already known to fail, because replacing it is a repair.
 func (g *guard) noteUnready(p *corev1.Pod) {
 	if g.failingSince.IsZero() || time.Since(g.failingSince) < reactsWithin {

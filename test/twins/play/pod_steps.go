@@ -49,7 +49,7 @@ func (s *side) actOnPod(ctx context.Context, verb history.Verb) error {
 		s.guard.excuse(pod)
 		return s.client.Delete(ctx, pod)
 	case history.Fail:
-		s.guard.excuse(pod)
+		s.guard.noteFailed(pod)
 		patch := client.MergeFrom(pod.DeepCopy())
 		pod.Spec.ActiveDeadlineSeconds = new(int64(1))
 		return s.client.Patch(ctx, pod, patch)
