@@ -92,8 +92,9 @@ const Admin = "admin"
 func (s *Server) Config(alive context.Context, userName string) *rest.Config {
 	caller := userOf(userName)
 	serve := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		// Reads take no time, because clients hold a mutex during discovery, and whoever waits for it stops virtual time.
-		if r.Method != http.MethodGet {
+		// Reads and Events take no time. Clients hold a mutex during discovery and while they write a series of Events, and
+		// whoever waits for a mutex stops virtual time.
+		if r.Method != http.MethodGet && !strings.HasPrefix(r.URL.Path, "/apis/events.k8s.io/") {
 			time.Sleep(drawLatency())
 		}
 		if !s.authenticates(caller) {
