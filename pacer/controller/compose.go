@@ -195,7 +195,7 @@ func newTurn(c turnConfig) *Turn {
 			explainer: explainer, announcer: announcer, metrics: c.metrics, wake: feed.wake, rights: rights, suspensions: suspensions,
 			writing: &releaseWrites{wake: feed.wake, giveUp: func() <-chan time.Time { return time.After(awaitReleasesFor) }, lateIn: map[string]int{}}},
 		nodes: nodes, restorer: restorer, suspensions: suspensions,
-		deletions: &deletions{
+		deletions: &deletionWriter{
 			writer: writer, announcer: announcer, metrics: c.metrics, written: map[types.UID]lastWrite{}, unwritten: map[types.UID]bool{},
 			background: &backgroundWrites{wake: feed.wake, underWay: inspect.Index[string, types.UID, bool]{}},
 		},

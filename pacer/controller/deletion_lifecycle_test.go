@@ -11,7 +11,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/pullpace/pace/internal/kube/tracking"
+	"github.com/pullpace/pace/internal/kube/deletions"
 	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/test/shop"
@@ -19,11 +19,11 @@ import (
 
 // probesFind sets what the registry says of the replacements' images, and lets the time until the next probe pass.
 func (b *bench) probesFind(risk pullfirst.Risk) {
-	b.turn.inspector.probe = func(_ context.Context, request tracking.ProbeRequest) (tracking.ProbeResult, error) {
+	b.turn.inspector.probe = func(_ context.Context, request deletions.ProbeRequest) (deletions.ProbeResult, error) {
 		if len(request.Images) == 0 {
-			return tracking.ProbeResult{}, nil
+			return deletions.ProbeResult{}, nil
 		}
-		return tracking.ProbeResult{Image: request.Images[0].Image.Image, Risk: risk}, nil
+		return deletions.ProbeResult{Image: request.Images[0].Image.Image, Risk: risk}, nil
 	}
 	b.mustTake(pullfirst.ProbeEvery)
 	b.takeTurns(5)

@@ -17,9 +17,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/pullpace/pace/internal/kube/deletions"
 	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/kube/ruleset"
-	"github.com/pullpace/pace/internal/kube/tracking"
 	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/pullpod"
 	"github.com/pullpace/pace/internal/refusal"
@@ -50,8 +50,8 @@ const (
 	maxUnwritten = 400
 )
 
-// deletions writes the marks of held deletions, removes the pods that have pulled for them, and wakes ReplicaSets. Only the turn uses it.
-type deletions struct {
+// deletionWriter writes the marks of held deletions, removes the pods that have pulled for them, and wakes ReplicaSets. Only the turn uses it.
+type deletionWriter struct {
 	writer     *writer
 	announcer  *announcer
 	metrics    *metrics.Metrics
@@ -59,7 +59,7 @@ type deletions struct {
 	written    map[types.UID]lastWrite
 	// unwritten has the pods whose hold has ended, and whose marks could not be changed. The value says that the deletion is released.
 	unwritten map[types.UID]bool
-	last      tracking.Deletions // as of the last turn
+	last      deletions.Result // as of the last turn
 }
 
 // lastWrite is the version of a pod for which something was written.
@@ -69,7 +69,7 @@ type lastWrite struct {
 }
 
 // settle begins to carry out what the tracker found. What fails or finds no room is found again in a later turn.
-func (d *deletions) settle(ctx context.Context, now time.Time, held tracking.Deletions) {
+func (d *deletionWriter) settle(ctx context.Context, now time.Time, held deletions.Result) {
 	for _, failing := range held.Failing {
 		if !slices.ContainsFunc(d.last.Failing, failing.IsAbout) {
 			d.warnOfFailure(ctx, failing)
@@ -103,7 +103,7 @@ func (d *deletions) settle(ctx context.Context, now time.Time, held tracking.Del
 }
 
 // writePod begins a write, unless the pod rests.
-func (d *deletions) writePod(ctx context.Context, now time.Time, pod *corev1.Pod, write func(context.Context) error, failed func(error)) {
+func (d *deletionWriter) writePod(ctx context.Context, now time.Time, pod *corev1.Pod, write func(context.Context) error, failed func(error)) {
 	if last, known := d.written[pod.UID]; known && last.version == pod.ResourceVersion {
 		return
 	}
@@ -118,13 +118,13 @@ func (d *deletions) writePod(ctx context.Context, now time.Time, pod *corev1.Pod
 	}
 }
 
-func endsHold(change tracking.MarkChange) bool {
+func endsHold(change deletions.MarkChange) bool {
 	return gate.Kept(change.Pod) && (change.Mark.State == "" || change.Mark.State == v1alpha1.DeletionReleased)
 }
 
 // noteUnwritten takes in that a mark could not be written. If that would have ended a hold, the webhook learns of the release from the
 // heartbeat. The API server's own policy reads only the pod, so a person may have to help.
-func (d *deletions) noteUnwritten(change tracking.MarkChange, err error) {
+func (d *deletionWriter) noteUnwritten(change deletions.MarkChange, err error) {
 	pod := change.Pod
 	awaitsWebhook := change.HasGatedReplacement && !refusal.IsFinal(err)
 	if _, known := d.unwritten[pod.UID]; known || awaitsWebhook || !endsHold(change) || len(d.unwritten) >= maxUnwritten {
@@ -138,13 +138,13 @@ func (d *deletions) noteUnwritten(change tracking.MarkChange, err error) {
 }
 
 // releasedUnwritten returns [refusal.Report.Released].
-func (d *deletions) releasedUnwritten() []types.UID {
+func (d *deletionWriter) releasedUnwritten() []types.UID {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(d.unwritten)), func(pod types.UID) bool { return !d.unwritten[pod] })
 }
 
 // wake changes a ReplicaSet, so that its controller tries again at once. The annotation is removed right away, because a rollback
 // would copy it to the Deployment.
-func (d *deletions) wake(ctx context.Context, now time.Time, set *appsv1.ReplicaSet) error {
+func (d *deletionWriter) wake(ctx context.Context, now time.Time, set *appsv1.ReplicaSet) error {
 	marked := set.DeepCopy()
 	mark := v1alpha1.ReleaseMark{Time: now.UTC(), Reason: string(core.Repair)}
 	metav1.SetMetaDataAnnotation(&marked.ObjectMeta, v1alpha1.AnnotationRelease, mark.String())
@@ -158,7 +158,7 @@ func (d *deletions) wake(ctx context.Context, now time.Time, set *appsv1.Replica
 }
 
 // writeMark changes the mark of a pod, unless somebody else has changed it meanwhile.
-func (d *deletions) writeMark(ctx context.Context, change tracking.MarkChange) error {
+func (d *deletionWriter) writeMark(ctx context.Context, change deletions.MarkChange) error {
 	doing := "marking pod " + client.ObjectKeyFromObject(change.Pod).String()
 	writer := marks.Writer{Pods: d.writer.client, Status: d.writer.client.Status(), UpdateWithin: markUpdateWithin}
 	if change.HasGatedReplacement { // while updates get no answer, the old pod would go and the new one could not start
@@ -174,7 +174,7 @@ func (d *deletions) writeMark(ctx context.Context, change tracking.MarkChange) e
 }
 
 // withMark returns a copy of a pod with its next mark.
-func withMark(pod *corev1.Pod, change tracking.MarkChange) *corev1.Pod {
+func withMark(pod *corev1.Pod, change deletions.MarkChange) *corev1.Pod {
 	pod = pod.DeepCopy()
 	switch change.Mark.State {
 	case "":
@@ -190,7 +190,7 @@ func withMark(pod *corev1.Pod, change tracking.MarkChange) *corev1.Pod {
 	return pod
 }
 
-func holdReason(change tracking.MarkChange) string {
+func holdReason(change deletions.MarkChange) string {
 	switch mark, f := change.Mark, change.Failure; {
 	case mark.State == v1alpha1.DeletionQueued:
 		return wording.QueuedDeletion(mark.Risk)
@@ -211,7 +211,7 @@ func causeOf(f inspect.PullFailure) string {
 	return feedback.Evidence{Failure: f.Failure, Image: f.Image, Host: f.Host}.Judge().Cause
 }
 
-func (d *deletions) warnOfFailure(ctx context.Context, f tracking.FailingReplacement) {
+func (d *deletionWriter) warnOfFailure(ctx context.Context, f deletions.FailingReplacement) {
 	if object, _ := status.Find(ctx, d.announcer.client, d.announcer.tracker, f.Owner); object != nil {
 		name := workload.KindOf(f.Owner.Kind).Short + "/" + f.Owner.Name
 		var note string

@@ -7,6 +7,7 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/pullpace/pace/internal/kube/deletions"
 	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/internal/kube/tracking"
@@ -22,7 +23,7 @@ const (
 // turns. Only the turn calls it.
 type inspector struct {
 	preview func(context.Context, ruleset.PreviewRequest) (ruleset.Preview, error)
-	probe   func(context.Context, tracking.ProbeRequest) (tracking.ProbeResult, error)
+	probe   func(context.Context, deletions.ProbeRequest) (deletions.ProbeResult, error)
 	wake    func()
 
 	underWay inspect.Index[string, inspection, bool] // by namespace
@@ -41,13 +42,13 @@ type inspection struct {
 type inspectionAnswer struct {
 	question inspection
 	preview  ruleset.Preview
-	probe    tracking.ProbeResult
+	probe    deletions.ProbeResult
 	err      error
 }
 
 // ask begins the inspections that are not under way. The tracker repeats those for which there is no room. Dry runs need the
 // permission to pre-pull.
-func (i *inspector) ask(ctx context.Context, held tracking.Deletions, mayPrePull bool) {
+func (i *inspector) ask(ctx context.Context, held deletions.Result, mayPrePull bool) {
 	for _, request := range held.Previews {
 		i.begin(ctx, inspection{key: request.Key}, func(ctx context.Context, answer *inspectionAnswer) {
 			if mayPrePull {

@@ -70,7 +70,7 @@ type Turn struct {
 	disruption *disruption
 	registries *registries
 	steps      *rolloutSteps
-	deletions  *deletions
+	deletions  *deletionWriter
 
 	// suspensions tells those that act where Pace holds nothing, because releases are rejected.
 	suspensions *suspensions

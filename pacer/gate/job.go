@@ -68,14 +68,14 @@ func JobReleasedAt(j *batchv1.Job) time.Time {
 // Outlasts reports whether a Job still has all of its own time after a hold from since to until.
 func Outlasts(j *batchv1.Job, since, until time.Time) bool {
 	saved, limited := deadlineOf(j, since)
-	return !limited || *j.Spec.ActiveDeadlineSeconds >= int64(saved.lengthened(until))
+	return !limited || *j.Spec.ActiveDeadlineSeconds >= int64(saved.extendedDeadline(until))
 }
 
 // Lengthen makes the deadline of a Job outlast such a hold by 10 minutes. Pods that it makes in that time need no
 // further write. Lengthen saves the owner's deadline on the Job.
 func Lengthen(j *batchv1.Job, since, until time.Time) {
 	if saved, limited := deadlineOf(j, since); limited {
-		saved.setDeadline(j, saved.lengthened(until.Add(10*time.Minute)))
+		saved.setDeadline(j, saved.extendedDeadline(until.Add(10*time.Minute)))
 	}
 }
 
@@ -87,7 +87,7 @@ func EndHolds(j *batchv1.Job, now time.Time) {
 		delete(j.Annotations, v1alpha1.AnnotationSaved)
 		return
 	}
-	deadline := saved.lengthened(now)
+	deadline := saved.extendedDeadline(now)
 	saved.HeldSince = time.Time{}
 	saved.setDeadline(j, deadline)
 }
@@ -156,8 +156,8 @@ func (s Saved) isOurDeadline(deadline *int64) bool {
 // addedSeconds returns by how much Pace lengthened a Job's deadline.
 func (s Saved) addedSeconds() int32 { return *s.Deadline - *s.ActiveDeadlineSeconds }
 
-// lengthened returns the owner's deadline of a Job and the time that its pods were held until end.
-func (s Saved) lengthened(end time.Time) int32 {
+// extendedDeadline returns the owner's deadline of a Job plus the time that its pods were held until end.
+func (s Saved) extendedDeadline(end time.Time) int32 {
 	held := max(0, math.Ceil(end.Sub(s.HeldSince).Seconds()))
 	return int32(min(float64(*s.ActiveDeadlineSeconds)+held, float64(Lifted)))
 }

@@ -4,17 +4,19 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/pullpace/pace/internal/kube/deletions"
 	"github.com/pullpace/pace/internal/kube/tracking"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/core/engine"
 )
 
 // Deprecated: this is now internal to Pace.
 type (
 	PacedImage         = tracking.PacedImage
-	Deletions          = tracking.Deletions
-	WaitingReplacement = tracking.WaitingReplacement
-	MarkChange         = tracking.MarkChange
-	FailingReplacement = tracking.FailingReplacement
+	Deletions          = deletions.Result
+	WaitingReplacement = deletions.WaitingReplacement
+	MarkChange         = deletions.MarkChange
+	FailingReplacement = deletions.FailingReplacement
 	Passed             = tracking.ShadowHold
 	FailingPull        = tracking.FailingPull
 	Hint               = tracking.Hint
@@ -25,9 +27,9 @@ type (
 	ShadowHold         = tracking.ShadowHold
 	NodeRelease        = tracking.NodeRelease
 	WaitingNode        = tracking.WaitingNode
-	ProbeRequest       = tracking.ProbeRequest
-	ProbedImage        = tracking.ProbedImage
-	ProbeResult        = tracking.ProbeResult
+	ProbeRequest       = deletions.ProbeRequest
+	ProbedImage        = deletions.ProbedImage
+	ProbeResult        = deletions.ProbeResult
 	Tracker            = tracking.Tracker
 	NodeRequest        = tracking.NodeRequest
 	Trimmer            = tracking.Trimmer
@@ -36,7 +38,7 @@ type (
 
 // Deprecated: this is now internal to Pace.
 func AsRolledOut(d *appsv1.Deployment, sets []appsv1.ReplicaSet) *appsv1.Deployment {
-	return tracking.AsRolledOut(d, sets)
+	return workload.AsRolledOut(d, workload.RevisionsOf(d, sets)).(*appsv1.Deployment)
 }
 
 // Deprecated: this is now internal to Pace.

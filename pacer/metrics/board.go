@@ -6,6 +6,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/pullpace/pace/internal/kube/deletions"
 	"github.com/pullpace/pace/internal/kube/tracking"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
@@ -175,7 +176,7 @@ type Turn struct {
 	Decision  engine.Decision
 	State     engine.State
 	Tracker   *tracking.Tracker
-	Deletions tracking.Deletions
+	Deletions deletions.Result
 	// Shadows is what was counted for policies that only watch. WouldHold counts the pods that they would hold now.
 	Shadows   shadow.Record
 	WouldHold map[core.Reason]int

@@ -8,6 +8,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/pullpace/pace/internal/kube/deletions"
 	"github.com/pullpace/pace/internal/kube/tracking"
 	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
@@ -110,7 +111,7 @@ func (b *board) holds(next *snapshot, d engine.Decision, t *tracking.Tracker) {
 }
 
 // deletions records the held deletions.
-func (b *board) deletions(next *snapshot, held tracking.Deletions) {
+func (b *board) deletions(next *snapshot, held deletions.Result) {
 	for _, state := range []v1alpha1.DeletionState{v1alpha1.DeletionQueued, v1alpha1.DeletionPulling, v1alpha1.DeletionFailing} {
 		next.add(b.heldDeletions, float64(held.Held[state]), string(state))
 	}

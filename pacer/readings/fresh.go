@@ -13,8 +13,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/pullpace/pace/internal/kube/deletions"
 	"github.com/pullpace/pace/internal/kube/ruleset"
-	"github.com/pullpace/pace/internal/kube/tracking"
 	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/quota"
@@ -61,7 +61,7 @@ func (f *FreshProbes) Risk(ctx context.Context, image ruleset.Budgeted, download
 
 // Check returns the first image of a replacement that its registry does not serve. It waits if too many probes were sent, because
 // an empty result may end a hold.
-func (f *FreshProbes) Check(ctx context.Context, request tracking.ProbeRequest) (result tracking.ProbeResult, err error) {
+func (f *FreshProbes) Check(ctx context.Context, request deletions.ProbeRequest) (result deletions.ProbeResult, err error) {
 	for _, probed := range request.Images {
 		if err := f.pace.Wait(ctx); err != nil {
 			return result, fmt.Errorf("waiting to probe %s: %w", probed.Image.Image, err)
@@ -74,7 +74,7 @@ func (f *FreshProbes) Check(ctx context.Context, request tracking.ProbeRequest) 
 		case risk == pullfirst.QuotaShort:
 			result.Risk = risk
 		case risk != "":
-			return tracking.ProbeResult{Image: probed.Image.Image, Risk: risk}, ctx.Err()
+			return deletions.ProbeResult{Image: probed.Image.Image, Risk: risk}, ctx.Err()
 		}
 	}
 	return result, ctx.Err()

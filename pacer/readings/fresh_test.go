@@ -7,8 +7,8 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/pullpace/pace/internal/kube/deletions"
 	"github.com/pullpace/pace/internal/kube/ruleset"
-	"github.com/pullpace/pace/internal/kube/tracking"
 	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
@@ -89,7 +89,7 @@ func TestARepositoryThatHidesItsRunningImageShowsNothingMissing(t *testing.T) {
 	probes := freshProbesOf(&oneAnswer{answer: quota.Observation{Status: 404}}, v1alpha1.AccountStatus{}, new(shop.Start))
 	next := ruleset.Budgeted{Image: "docker.io/acme/web:v2", Budget: "hub"}
 	for running, want := range map[core.Image]pullfirst.Risk{"": pullfirst.ImageMissing, "docker.io/acme/web:v1": ""} {
-		got, err := probes.Check(t.Context(), tracking.ProbeRequest{Images: []tracking.ProbedImage{{Image: next, Running: running}}})
+		got, err := probes.Check(t.Context(), deletions.ProbeRequest{Images: []deletions.ProbedImage{{Image: next, Running: running}}})
 		if err != nil || got.Risk != want {
 			t.Errorf("beside the running image %q: risk %q, want %q; error %v", running, got.Risk, want, err)
 		}

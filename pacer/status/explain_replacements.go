@@ -1,15 +1,15 @@
 package status
 
 import (
+	"github.com/pullpace/pace/internal/kube/deletions"
 	"github.com/pullpace/pace/internal/kube/inspect"
-	"github.com/pullpace/pace/internal/kube/tracking"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/wording"
 )
 
 // ExplainReplacements takes in the gated pods that wait for the pods which they replace. They get a condition but no Event, because
 // every sound release has such a wait for each pod.
-func (e *Explainer) ExplainReplacements(waiting []tracking.WaitingReplacement) {
+func (e *Explainer) ExplainReplacements(waiting []deletions.WaitingReplacement) {
 	for _, w := range waiting {
 		id := inspect.PodID(w.Pod)
 		essence := essence{reason: core.WaitingForOldPod, oldPod: w.Wait.For, to: w.Wait.Until.Unix()}

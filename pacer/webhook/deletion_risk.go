@@ -19,7 +19,11 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/intake"
 	"github.com/pullpace/pace/pacer/internal/dryrun"
+	"github.com/pullpace/pace/pacer/wording"
 )
+
+// reasonWouldHold is the reason of the Event about a deletion that Enforce mode would have held.
+const reasonWouldHold = "WouldHoldDeletion"
 
 // admittedSpec is what a dry run shows of a replacement.
 type admittedSpec struct {
@@ -48,6 +52,21 @@ func (w *Webhook) admitted(ctx context.Context, object client.Object, pod *corev
 		}
 		return result
 	})
+}
+
+// assessDeletion returns why a deletion that is not held yet must be, or nothing. In Shadow mode, it reports that.
+func (w *Webhook) assessDeletion(ctx context.Context, rules *ruleset.Rules, d ruleset.Deletion, next ruleset.Replacement) pullfirst.Risk {
+	// Shadow mode reports the releases that are at risk, and not the seconds that every sound one would wait.
+	observes := next.Mode != v1alpha1.Enforce
+	if observes {
+		next.When = v1alpha1.PullFirstWhenAtRisk
+	}
+	risk := w.riskOfDeletion(ctx, rules, d, next)
+	if observes && risk != "" && risk != pullfirst.OtherNodesLack {
+		w.DeletionJudged(next.Mode, string(risk))
+		w.Events.Eventf(d.Workload, nil, corev1.EventTypeWarning, reasonWouldHold, "Delete", "%s", wording.WouldHoldDeletion(string(risk)))
+	}
+	return risk
 }
 
 // riskOfDeletion returns why a deletion is held, or nothing.
@@ -99,7 +118,7 @@ func (w *Webhook) riskOf(ctx context.Context, rules *ruleset.Rules, ns *corev1.N
 		Always:      next.When == v1alpha1.PullFirstAlways,
 		Paused:      next.Paused,
 		Waves:       next.Waves,
-		OthersHeld:  w.rollouts.holds(next) || len(lacking) > 0 && w.passes.siblingFails(sibling),
+		OthersHeld:  w.marked.holds(next) || len(lacking) > 0 && w.passes.siblingFails(sibling),
 		Probe: func() pullfirst.Risk {
 			if invalid {
 				return pullfirst.ImageMissing
@@ -108,7 +127,7 @@ func (w *Webhook) riskOf(ctx context.Context, rules *ruleset.Rules, ns *corev1.N
 		},
 		Covered: func() bool { return w.covers(next, rules.NeedsOf(lacking, next.Spec, ns.Labels)) },
 	}
-	if next.Owner.Kind == "Deployment" && facts.Lacks && !facts.OthersHeld {
+	if workload.Is[workload.Replicated](next.Owner.Kind) && facts.Lacks && !facts.OthersHeld {
 		// The pull secrets may be those of a new pod, which anybody can make up. Its answer must not become that of the real pods.
 		key := rolloutOf(next)
 		key.revision += inspect.Digest(next.Spec.ImagePullSecrets)
@@ -123,7 +142,7 @@ func (w *Webhook) covers(next ruleset.Replacement, needs []intake.Need[string]) 
 	if w.Beat != nil {
 		beat = w.Beat()
 	}
-	return w.rollouts.covers(w.Clock.Now(), beat, next, needs)
+	return w.marked.covers(w.Clock.Now(), beat, next, needs)
 }
 
 // probe asks the registries for all images that the replacement would request, at the same time.

@@ -173,7 +173,7 @@ func TestBesideMarkedPodsOnlyTheControllerChoosesTheSurplusOfAScaleDown(t *testi
 				if mark.State != v1alpha1.DeletionReleased {
 					gate.Keep(other, mark, shop.Start, "")
 				}
-				d.webhook.rollouts.seePod(shop.Start, other, false)
+				d.webhook.marked.observePod(shop.Start, other, false)
 			}
 			if allowed := d.ask(replicaSetController, third).Allowed; allowed != tc.wantAllowed || gate.Kept(d.stored(third)) == allowed {
 				t.Errorf("allowed %t and kept %t, want allowed %t", allowed, gate.Kept(d.stored(third)), tc.wantAllowed)
@@ -579,8 +579,8 @@ func TestAKeptPodOutlastsAMomentWithoutReadiness(t *testing.T) {
 		unready time.Duration
 		allowed bool
 	}{
-		{state: v1alpha1.DeletionQueued, unready: unreadyFor},
-		{state: v1alpha1.DeletionQueued, unready: unreadyFor + time.Second, allowed: true},
+		{state: v1alpha1.DeletionQueued, unready: 2 * time.Minute},
+		{state: v1alpha1.DeletionQueued, unready: 2*time.Minute + time.Second, allowed: true},
 		{state: v1alpha1.DeletionFailing, unready: time.Hour},
 	} {
 		web, old := shop.Replacing(shop.Recreate)

@@ -30,7 +30,7 @@ func checkGate(t *testing.T, w *Webhook, pod *corev1.Pod, want core.Reason) {
 	t.Helper()
 	var got core.Reason
 	w.Admitted = func(v ruleset.Verdict) { got = v.Reason }
-	if gated := gate.Gated(admit(t, w, pod, false)); gated != (want == "") || got != want {
+	if gated := gate.Gated(admitPod(t, w, pod, false)); gated != (want == "") || got != want {
 		t.Errorf("gated: %t, with the reason %q, want the reason %q", gated, got, want)
 	}
 }

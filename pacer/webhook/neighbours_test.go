@@ -68,8 +68,8 @@ func TestForeignMutationsOfAReleaseAreReverted(t *testing.T) {
 	}
 }
 
-// admit returns a pod as it is after the webhook's answer.
-func admit(t *testing.T, w *Webhook, pod *corev1.Pod, dryRun bool) *corev1.Pod {
+// admitPod returns a pod as it is after the webhook's answer.
+func admitPod(t *testing.T, w *Webhook, pod *corev1.Pod, dryRun bool) *corev1.Pod {
 	t.Helper()
 	raw := shop.Raw(pod)
 	answer := w.pod(t.Context(), admission.Request{AdmissionRequest: admissionv1.AdmissionRequest{Namespace: pod.Namespace, DryRun: &dryRun, Object: raw}})
@@ -99,7 +99,7 @@ func TestNothingIsHeldWhereHoldsAreSuspended(t *testing.T) {
 	for namespace, wantHeld := range map[string]bool{"shop": false, "other": true, refusal.Nodes: true} {
 		w := makeWebhook(t, shop.Namespace(nil))
 		w.suspend(namespace, shop.Start.Add(time.Second))
-		if got := gate.Gated(admit(t, w, newPod(t), false)); got != wantHeld {
+		if got := gate.Gated(admitPod(t, w, newPod(t), false)); got != wantHeld {
 			t.Errorf("suspended in %q: gated is %v", namespace, got)
 		}
 		written, _ := shop.Write(t, admission.HandlerFunc(w.deployment), "kim", shop.Deployment(), shop.Deployment(shop.Tag("2")))
@@ -115,14 +115,14 @@ func TestOneReplaceablePodIsGatedAsATrial(t *testing.T) {
 	w.suspend("shop", shop.Start)
 	bare := newPod(t)
 	bare.OwnerReferences = nil
-	if gate.Gated(admit(t, w, bare, false)) || gate.Gated(admit(t, w, newPod(t), true)) {
+	if gate.Gated(admitPod(t, w, bare, false)) || gate.Gated(admitPod(t, w, newPod(t), true)) {
 		t.Error("a pod without an owner, or a dry run, is the trial")
 	}
-	trial := admit(t, w, newPod(t), false)
-	if !gate.Gated(trial) || !gate.Gated(admit(t, w, trial, false)) {
+	trial := admitPod(t, w, newPod(t), false)
+	if !gate.Gated(trial) || !gate.Gated(admitPod(t, w, trial, false)) {
 		t.Error("the trial pod has no gate, or loses it when the API server asks again")
 	}
-	if gate.Gated(admit(t, w, newPod(t), false)) {
+	if gate.Gated(admitPod(t, w, newPod(t), false)) {
 		t.Error("a second pod is gated during the trial")
 	}
 }
@@ -147,9 +147,9 @@ func TestAPodIsJudgedByTheImagesThatALaterWebhookGivesIt(t *testing.T) {
 			w.Admitted = func(ruleset.Verdict) { counted++ }
 			pod := newPod(t)
 			pod.Spec.Containers[0].Image = tc.first
-			pod = admit(t, w, pod, false)
+			pod = admitPod(t, w, pod, false)
 			pod.Spec.Containers[0].Image = tc.final
-			pod = admit(t, w, pod, false)
+			pod = admitPod(t, w, pod, false)
 			if gates := len(pod.Spec.SchedulingGates); (gates == 1) != tc.held || (pod.Labels[v1alpha1.LabelHeld] != "") != tc.held || counted != tc.counted {
 				t.Errorf("%d gates, labels %v, counted %d times", gates, pod.Labels, counted)
 			}
@@ -160,7 +160,7 @@ func TestAPodIsJudgedByTheImagesThatALaterWebhookGivesIt(t *testing.T) {
 func TestTheTestOfTheWebhookSurvivesASecondCall(t *testing.T) {
 	t.Parallel()
 	w := makeWebhook(t, shop.OwnNamespace(v1alpha1.LabelPaceProof))
-	pod := admit(t, w, admit(t, w, proof.Pod(v1alpha1.Namespace, "pacer"), true), true)
+	pod := admitPod(t, w, admitPod(t, w, proof.Pod(v1alpha1.Namespace, "pacer"), true), true)
 	if !gate.Gated(pod) || pod.Annotations[v1alpha1.AnnotationProof] != v1alpha1.ProofGated {
 		t.Errorf("gates %v, annotations %v", pod.Spec.SchedulingGates, pod.Annotations)
 	}

@@ -33,7 +33,7 @@ func makeWebhook(t testing.TB, objects ...client.Object) *Webhook {
 		Beating: func() bool { return true }, Manifests: func(context.Context, ruleset.Budgeted) int { return 1 }, Admitted: func(ruleset.Verdict) {}})
 	for _, o := range objects {
 		if pod, ok := o.(*corev1.Pod); ok {
-			w.held.count(pod, false)
+			w.gated.count(pod, false)
 		}
 	}
 	w.fleet.Node(shop.Node("a"))

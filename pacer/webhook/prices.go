@@ -62,7 +62,7 @@ func (w *Webhook) Price(ctx context.Context, t ruleset.Template, pods int) (v1al
 		Class:  terms.Class, Now: now, Turning: w.Beating(),
 	})
 	quote.DeleteFirst = string(terms.DeleteFirst)
-	quote.NotHeld, quote.Gated, quote.MaxGated = string(terms.Reason), int32(w.held.in(t.Namespace.Name)), int32(terms.MaxGated)
+	quote.NotHeld, quote.Gated, quote.MaxGated = string(terms.Reason), int32(w.gated.in(t.Namespace.Name)), int32(terms.MaxGated)
 	if terms.Hold {
 		quote.HoldUntil = now.Add(terms.MaxHold).UTC().Truncate(time.Second)
 	}

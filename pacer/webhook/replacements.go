@@ -24,7 +24,7 @@ func (w *Webhook) judgeReplacement(ctx context.Context, rules *ruleset.Rules, c 
 	owner := workload.OwnerOf(c.Pod)
 	rollsOut := workload.Is[workload.Set](owner.Kind) && !workload.IsPerNode(owner) || c.Deployment != nil
 	switch now := w.Clock.Now(); {
-	case rollsOut && (w.rollouts.heldLately(now, owner) || w.willHoldPredecessor(ctx, rules, c)):
+	case rollsOut && (w.marked.heldLately(now, owner) || w.willHoldPredecessor(ctx, rules, c)):
 		return rules.JudgeReplacement(c)
 	case w.drains.mayReplace(now, c.Pod):
 		return rules.JudgeMoved(c)
@@ -36,7 +36,7 @@ func (w *Webhook) judgeReplacement(ctx context.Context, rules *ruleset.Rules, c 
 // Deployment asks for the deletion and for the new pod at the same time, so the old one may not be marked yet.
 func (w *Webhook) willHoldPredecessor(ctx context.Context, rules *ruleset.Rules, c ruleset.Case) bool {
 	d := c.Deployment
-	if d == nil || d.Spec.Strategy.Type == appsv1.RecreateDeploymentStrategyType || !workload.DeletesBeforeCreating(d) || !w.pullsFirst(ctx, d) {
+	if d == nil || !workload.OverlapsPods(d) || !workload.DeletesBeforeCreating(d) || !w.pullsFirst(ctx, d) {
 		return false
 	}
 	var sets appsv1.ReplicaSetList

@@ -63,15 +63,14 @@ func (w *Webhook) see(ctx context.Context, before, after client.Object) {
 		} else {
 			w.fleet.PodGone(inspect.PodID(o))
 		}
-		w.held.count(o, gone)
-		w.rollouts.seePod(w.Clock.Now(), o, gone)
+		w.gated.count(o, gone)
+		w.marked.observePod(w.Clock.Now(), o, gone)
 		w.drains.seePod(w.Clock.Now(), o, gone)
-		w.failing.seePod(o, gone)
 		w.passes.seePod(packed.Unpacked(before), packed.Unpacked(after))
 	default: // a PullBudget or a PacePolicy; most changes are of the status, and change no rule
 		if budget, ok := o.(*v1alpha1.PullBudget); ok {
 			w.passes.seeBudget(budget, gone)
-			w.rollouts.seeBudget(budget, gone)
+			w.marked.observeBudget(budget, gone)
 		}
 		if gone || before == nil || before.GetGeneration() != after.GetGeneration() || ruleset.SelectsOtherPods(before, after) {
 			if err := w.ReadRules(ctx); err != nil && ctx.Err() == nil {
@@ -126,21 +125,21 @@ func (w *Webhook) rulesForPods() *ruleset.Rules {
 	return w.rules.Load()
 }
 
-// heldCount knows the held pods of each namespace. The webhook needs their number for each new pod, and listing them
-// would cost more with every held pod. It is safe for concurrent use.
-type heldCount struct {
+// gatedPods knows the gated pods of each namespace. The webhook needs their number for each new pod, and listing them
+// would cost more with every gated pod. It is safe for concurrent use.
+type gatedPods struct {
 	mu   sync.RWMutex
 	pods inspect.Index[string, types.UID, bool]
 }
 
-func (h *heldCount) in(namespace string) int {
-	h.mu.RLock()
-	defer h.mu.RUnlock()
-	return len(h.pods[namespace])
+func (g *gatedPods) in(namespace string) int {
+	g.mu.RLock()
+	defer g.mu.RUnlock()
+	return len(g.pods[namespace])
 }
 
-func (h *heldCount) count(p *corev1.Pod, gone bool) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	h.pods.Note(p.Namespace, p.UID, true, !gone && gate.Gated(p))
+func (g *gatedPods) count(p *corev1.Pod, gone bool) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.pods.Note(p.Namespace, p.UID, true, !gone && gate.Gated(p))
 }

@@ -19,7 +19,7 @@ import (
 
 func TestWhatIsHeldIsCounted(t *testing.T) {
 	t.Parallel()
-	held := &heldCount{pods: inspect.Index[string, types.UID, bool]{}}
+	held := &gatedPods{pods: inspect.Index[string, types.UID, bool]{}}
 	elsewhere := func(p *corev1.Pod) { p.Namespace = "other" }
 	released := func(p *corev1.Pod) { gate.Release(p, gate.Letting{}) }
 	steps := []struct {

@@ -85,15 +85,14 @@ type Webhook struct {
 	// rules are the PullBudgets and PacePolicies. Nil: not read yet. reading lets one goroutine read them at a time.
 	rules    atomic.Pointer[ruleset.Rules]
 	reading  sync.Mutex
-	held     heldCount
+	gated    gatedPods
 	passes   *passes
-	rollouts *heldRollouts
+	marked   *markedPods
 	drains   *heldDrains
-	failing  *failingRollouts
 	unmarked *unmarkedPods
 	fleet    *estimate.Fleet
 	adds     atomic.Pointer[estimate.Additions] // the nodes that autoscalers may add; nil: not known
-	seen     atomic.Bool                        // held and fleet have all pods and nodes
+	seen     atomic.Bool                        // gated and fleet have all pods and nodes
 	prices   chan struct{}                      // has one element for each price that is being computed
 
 	suspensions *suspensions
@@ -111,11 +110,10 @@ func New(o Options) *Webhook {
 	return &Webhook{
 		Options:     o,
 		decoder:     admission.NewDecoder(o.Scheme),
-		held:        heldCount{pods: inspect.Index[string, types.UID, bool]{}},
+		gated:       gatedPods{pods: inspect.Index[string, types.UID, bool]{}},
 		passes:      newPasses(),
-		rollouts:    newHeldRollouts(),
+		marked:      newMarkedPods(),
 		drains:      newHeldDrains(),
-		failing:     &failingRollouts{pods: inspect.Index[string, types.UID, failingPod]{}},
 		unmarked:    &unmarkedPods{since: map[types.UID]time.Time{}},
 		fleet:       estimate.NewFleet(),
 		prices:      make(chan struct{}, 2),

@@ -44,7 +44,7 @@ func runPrefix(name string) string {
 	}
 	parts := strings.Split(name, "-")
 	for i := 1; i < len(parts); i++ {
-		if runID.MatchString(parts[i]) && !slices.Contains(consonantWords, parts[i]) || i == len(parts)-1 && isRandomEnd(parts[i]) {
+		if runID.MatchString(parts[i]) && !slices.Contains(consonantWords, parts[i]) || i == len(parts)-1 && isAirflowSuffix(parts[i]) {
 			return strings.Join(parts[:i], "-") + "-"
 		}
 	}
@@ -54,8 +54,8 @@ func runPrefix(name string) string {
 	return ""
 }
 
-// isRandomEnd recognizes most of the eight random letters and digits that Airflow appends. In a word, digits come last: python39.
-func isRandomEnd(part string) bool {
+// isAirflowSuffix recognizes most of the eight random letters and digits that Airflow appends. In a word, digits come last: python39.
+func isAirflowSuffix(part string) bool {
 	return len(part) == 8 && strings.ContainsAny(strings.TrimRight(part, "0123456789"), "0123456789")
 }
 

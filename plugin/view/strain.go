@@ -134,7 +134,7 @@ func (l Learned) evidence(st Style) string {
 	return text
 }
 
-// concurrencies adds the bounds of all accounts that have one.
+// concurrencies prints the limit on concurrent pulls of each account that has one.
 func (p *page) concurrencies(accounts []Budget) {
 	for _, b := range accounts {
 		p.concurrency(wording.Registry(cmp.Or(b.Account, b.Registry)), b.Concurrency)

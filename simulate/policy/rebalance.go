@@ -16,7 +16,7 @@ type rebalancer struct {
 	narrowed  bool                            // a release has chosen nodes
 }
 
-// wants reports whether a workload is to spread again, or may be and has not been looked at.
+// wants reports whether a rebalancing is under way, or whether pods were packed and the cluster has changed since the last check.
 func (r *rebalancer) wants() bool {
 	return r.check.Unsettled || (r.narrowed && r.policy.Placement.Rebalance && sinceStart(r.check.At) <= r.changedAt)
 }

@@ -28,7 +28,7 @@ type Source struct {
 	Pulls              int64
 }
 
-// share is the sum of the sources that have something in common.
+// share is the pulls of all sources with the same occasion, or with the same registry.
 type share struct {
 	Name      string
 	Pulls     int64

@@ -134,7 +134,8 @@ func (s *Spec) logIn() bool {
 	after.Window = max(after.Window, before.Window)
 	edit.At(&s.Registries, hub, func(r *Registry) { edit.At(&r.Limiters, quota, func(l *Limiter) { *l = after }) })
 	anonymous := before.Per == PerEgressIP
-	// Other clients behind the same IP no longer share the quota. They draw on every limited registry, so they stay if there is another.
+	// With credentials, other clients behind the egress IP no longer use our quota. Their pulls are modelled for all registries at once,
+	// so they are removed only if no other registry has a rate limit.
 	othersLimit := slices.ContainsFunc(s.Registries, func(r Registry) bool { return r.Name != s.Registries[hub].Name && len(r.Limiters) > 0 })
 	if anonymous && !othersLimit {
 		edit.Each(&s.Egress, func(e *Egress) { e.Foreign = Foreign{} })

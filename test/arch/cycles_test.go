@@ -21,6 +21,11 @@ func TestFilesOfTheTrackerOnlyUseThoseBelow(t *testing.T) {
 	checkFloors(t, "internal/kube/tracking")
 }
 
+func TestFilesOfHeldDeletionsOnlyUseThoseBelow(t *testing.T) {
+	t.Parallel()
+	checkFloors(t, "internal/kube/deletions")
+}
+
 func TestFilesOfTheEngineOnlyUseThoseBelow(t *testing.T) {
 	t.Parallel()
 	checkFloors(t, "pacer/core/engine")

@@ -16,6 +16,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/pullpace/pace/internal/kube/deletions"
 	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/internal/kube/tracking"
@@ -177,13 +178,13 @@ func (p *watchedHolds) reconcile() {
 		for _, request := range held.Probes {
 			status := p.world.Head(0, p.world.Images(0, p.world.Workload(0).Revision)[0], 0).Status
 			answer := pullfirst.Answer{Missing: status == http.StatusNotFound, Fails: status >= http.StatusInternalServerError}
-			tracker.Probed(now, request.Key, tracking.ProbeResult{Risk: answer.Risk(false)})
+			tracker.Probed(now, request.Key, deletions.ProbeResult{Risk: answer.Risk(false)})
 		}
 		asked = len(held.Previews)+len(held.Probes) > 0
 	}
 }
 
-func (p *watchedHolds) carryOut(h *watchedHold, held tracking.Deletions, events []engine.Event) {
+func (p *watchedHolds) carryOut(h *watchedHold, held deletions.Result, events []engine.Event) {
 	for _, e := range events {
 		if e.Pod != nil && strings.Contains(string(e.Pod.ID), "/pre-pull-"+h.kept.object.Name+"-") {
 			h.tracked = *e.Pod

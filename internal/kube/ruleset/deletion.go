@@ -10,6 +10,7 @@ import (
 
 	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/kube/workload"
+	"github.com/pullpace/pace/internal/pullfirst/admit"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/engine"
 )
@@ -60,29 +61,38 @@ func (r *Rules) isPartOfRollout(d Deletion) bool {
 	return policy != nil && policy.namesOperator(d.User) && inspect.UnreadySince(d.Pod).IsZero() // operators also delete pods to repair them
 }
 
-// ReplacementOf returns the pod that follows a deleted one. It returns false for all deletions that are never held: only the
-// workload's own controller or operator is held, when it deletes a Ready or kept pod in a rollout, and pullFirst is on for the workload.
+// ReplacementOf returns the pod that follows a deleted one. It returns false for all deletions that are never held.
 func (r *Rules) ReplacementOf(d Deletion) (Replacement, bool) {
-	if d.Workload == nil || d.Workload.GetDeletionTimestamp() != nil || d.Node == nil || d.Namespace == nil || d.Namespace.DeletionTimestamp != nil {
-		return Replacement{}, false
-	}
-	if !r.isPartOfRollout(d) || !inspect.Serves(d.Pod) || !MayBeKept(d.Pod, d.Workload) {
-		return Replacement{}, false
+	next, facts := DescribeDeletion(r, d)
+	return next, facts.WhyNeverHeld() == "" && inspect.Serves(d.Pod)
+}
+
+// DescribeDeletion returns the pod that follows a deleted one, and what admission must know of their workload.
+func DescribeDeletion(r *Rules, d Deletion) (Replacement, admit.Workload) {
+	if d.Workload == nil || d.Workload.GetName() == "" || d.Node == nil || d.Namespace == nil {
+		return Replacement{}, admit.Workload{Unknown: true}
 	}
 	next, on := r.NextPod(d.Workload, d.Namespace, d.Pod)
+	facts := admit.Workload{
+		Deleted:    d.Workload.GetDeletionTimestamp() != nil || d.Namespace.DeletionTimestamp != nil,
+		PullsFirst: on,
+		Enforced:   next.Mode == v1alpha1.Enforce,
+		ByUpdater:  r.isPartOfRollout(d),
+		Exempt:     !MayBeKept(d.Pod, d.Workload),
+		Revision:   next.Revision,
+	}
 	if !on {
-		return Replacement{}, false
+		return Replacement{}, facts
 	}
 	next.FitsNode = inspect.FitsNode(next.Spec, d.Node)
 	w, _ := workload.As[workload.Rolling](d.Workload) // only such a workload has a next pod
-	var replaces bool
-	next.Together, replaces = w.Replaces(workload.Deleted{
+	next.Together, facts.Replaces = w.Replaces(workload.Deleted{
 		Pod: d.Pod, Node: d.Node, Sets: d.Sets, OthersMarked: d.OthersMarked, Next: next.Spec, FitsNode: next.FitsNode,
 	})
 	if set := d.ownSet(); set != nil && workload.UndoNeedsRevision(d.Workload) {
 		next.UndoTo = workload.Revision(set)
 	}
-	return next, replaces
+	return next, facts
 }
 
 // ownSet returns the ReplicaSet of the pod, or nil.

@@ -33,5 +33,5 @@ func (r *Rules) RollsBack(d Deletion) bool {
 		return own.Wanted > 0 && own.Live <= own.Wanted
 	}
 	w, _ := workload.As[workload.Rolling](d.Workload) // only for such a workload are deletions held
-	return w.MayWantBack(d.Pod, own)
+	return w.MayRetainPod(d.Pod, own)
 }

@@ -58,7 +58,7 @@ func (t *accountTracker) refreshAccounts() {
 	}
 	t.nodesDirty = false
 	var peers inspect.PeerMirrors
-	for _, set := range inOrder(t.nodes.daemonSets) {
+	for _, set := range inspect.InOrder(t.nodes.daemonSets) {
 		if inspect.IsSpegel(set) {
 			peers.Spegels = append(peers.Spegels, &set.Spec.Template.Spec)
 		}
@@ -96,12 +96,12 @@ func (t *accountTracker) announceAccounts() {
 		}
 	}
 	t.egressDirty = t.egressDirty || !reflect.DeepEqual(before, t.egress)
-	for id, a := range inOrder(next) {
+	for id, a := range inspect.InOrder(next) {
 		if !reflect.DeepEqual(a, t.byID[id]) {
 			t.events.emit(engine.Event{Account: &a})
 		}
 	}
-	for id := range inOrder(t.byID) {
+	for id := range inspect.InOrder(t.byID) {
 		if _, stays := next[id]; !stays {
 			t.events.emit(engine.Event{AccountGone: id})
 		}

@@ -40,7 +40,7 @@ func (t *arrivalTracker) checkAutoscaler(now time.Time) {
 	why := ""
 	if p := t.policies.nodePolicy(); p != nil && !p.Spec.Nodes.AutoscalerKnowsTaint {
 		var pods []*corev1.Pod
-		for _, pod := range inOrder(t.pods.autoscalers) {
+		for _, pod := range inspect.InOrder(t.pods.autoscalers) {
 			pods = append(pods, pod)
 		}
 		why = inspect.WhyTaintUnknown(pods, t.nodeGroups.status)
@@ -87,7 +87,7 @@ func (t *arrivalTracker) setReleasing(n *corev1.Node, leaving bool) {
 
 // updateArrivals updates every new node, and ends the arrivals that are over.
 func (t *arrivalTracker) updateArrivals(now time.Time) {
-	for id := range inOrder(t.arrivals.byNode) {
+	for id := range inspect.InOrder(t.arrivals.byNode) {
 		t.updateArrival(now, t.nodes.byID[id])
 	}
 }

@@ -61,12 +61,12 @@ func (t *capacityTracker) announceGroupCapacity() {
 		clear(t.addedSize)
 	}
 	rooms := map[core.PoolID]poolCapacity{}
-	for _, g := range inOrder(t.groups.byID) {
+	for _, g := range inspect.InOrder(t.groups.byID) {
 		next := g.announced
 		next.Room = nil
 		p := t.pools.byID[g.announced.Pool]
 		grows := p != nil && p.growth != nil
-		if grows && (len(g.held) > 0 || g.hasUnplaced()) {
+		if grows && (len(g.gated) > 0 || g.hasUnplaced()) {
 			left, ok := rooms[g.announced.Pool]
 			if !ok {
 				left = t.capacityOf(p)
@@ -176,7 +176,7 @@ func (t *capacityTracker) emptyCapacity(id core.NodeID) engine.Spare {
 
 // announceNodeCapacity emits the free capacity of nodes where it changed.
 func (t *capacityTracker) announceNodeCapacity() {
-	for id := range inOrder(t.dirtyNodes) {
+	for id := range inspect.InOrder(t.dirtyNodes) {
 		n := t.nodes.byID[id]
 		if n == nil {
 			continue // the node is gone, or was not seen yet

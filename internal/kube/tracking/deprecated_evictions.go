@@ -31,7 +31,7 @@ const stuckFor = 10 * time.Second
 // Deprecated: use [engine.Decision.Evictions].
 func (t *Tracker) Stuck(now time.Time, limit int) ([]*corev1.Pod, []engine.Event) {
 	var out []*corev1.Pod
-	for _, p := range inOrder(t.pods.byID) {
+	for _, p := range inspect.InOrder(t.pods.byID) {
 		waited := p.announced.Restricted && !p.unschedulableSince.IsZero() && now.Sub(p.unschedulableSince) >= stuckFor
 		if waited && len(out) < limit && t.earlier.allowed && t.mayEvict(engine.EvictUnschedulable, p) {
 			p.unschedulableSince = now

@@ -67,7 +67,7 @@ func (t *failureTracker) announceFailures(now time.Time, p *trackedPod) {
 	if t.nodes.unreachable(p) {
 		return
 	}
-	for _, f := range inOrder(t.failuresIn(p)) {
+	for _, f := range inspect.InOrder(t.failuresIn(p)) {
 		if !f.announced {
 			f.announced = true
 			f.Last = now
@@ -104,8 +104,8 @@ func (t *failureTracker) noteThrottled(now time.Time, account core.AccountID) {
 // takeUnexplained implements [Tracker.Wordless].
 func (t *failureTracker) takeUnexplained(now time.Time, limit int) []*corev1.Pod {
 	var out []*corev1.Pod
-	for _, pods := range inOrder(t.failing) {
-		for id, failures := range inOrder(pods) {
+	for _, pods := range inspect.InOrder(t.failing) {
+		for id, failures := range inspect.InOrder(pods) {
 			if len(out) == limit || !failures.lacksCause(now) {
 				continue
 			}

@@ -47,10 +47,10 @@ func (t *groupTracker) updateNamespace(n *corev1.Namespace) {
 	ns.paced = paced
 	ns.since = since
 	if !same {
-		for _, p := range inOrder(ns.pods) {
+		for _, p := range inspect.InOrder(ns.pods) {
 			t.translate(p)
 		}
-		for _, g := range inOrder(t.groups.byNamespace[n.Name]) {
+		for _, g := range inspect.InOrder(t.groups.byNamespace[n.Name]) {
 			t.recount(g)
 			t.updateGroup(g)
 		}
@@ -66,10 +66,10 @@ func (t *groupTracker) removeNamespace(name string) {
 
 func (t *groupTracker) translateAll() {
 	t.accounts.noteTranslated()
-	for _, p := range inOrder(t.pods.byID) {
+	for _, p := range inspect.InOrder(t.pods.byID) {
 		t.translate(p)
 	}
-	for _, g := range inOrder(t.groups.byID) {
+	for _, g := range inspect.InOrder(t.groups.byID) {
 		t.updateGroup(g)
 	}
 }
@@ -157,7 +157,7 @@ func (t *groupTracker) joinGroup(id core.GroupID, g engine.Group, c inspect.Cons
 		g.ID = id
 		g.Pool = t.pools.usePool(c)
 		known = &trackedGroup{owner: p.owner(), set: p.set(), announced: g, pods: map[core.PodID]*trackedPod{p.id: p},
-			held: map[core.PodID]*trackedPod{}, marked: map[core.PodID]bool{}}
+			gated: map[core.PodID]*trackedPod{}, marked: map[core.PodID]bool{}}
 		t.separate(known, p)
 		t.groups.byID[id] = known
 		t.groups.byNamespace.Note(g.Namespace, id, known, true)
@@ -177,7 +177,7 @@ func (t *groupTracker) leaveGroup(id core.GroupID, pod core.PodID) {
 		return
 	}
 	delete(g.pods, pod)
-	delete(g.held, pod)
+	delete(g.gated, pod)
 	delete(g.marked, pod)
 	if len(g.pods) == 0 {
 		delete(t.groups.byID, id)
@@ -216,7 +216,7 @@ func (t *groupTracker) useSelectors(g *trackedGroup, delta int) {
 				selected[id] = other
 			}
 		}
-		for _, other := range inOrder(selected) {
+		for _, other := range inspect.InOrder(selected) {
 			t.recount(other)
 		}
 	}
@@ -236,7 +236,7 @@ func (t *groupTracker) announcePod(p *trackedPod, target core.NodeID) {
 		Placed: gate.Packed(p.object()), Moved: !gate.MovingSince(p.object()).IsZero(), Terminating: p.object().DeletionTimestamp != nil,
 		Protected: inspect.ProtectionUnder(t.policies.podPolicy(p.object()).Settings(), p.object()) != "",
 	}
-	note(t.groups.byID[p.group].held, p.id, p, next.Phase == engine.PodGated)
+	note(t.groups.byID[p.group].gated, p.id, p, next.Phase == engine.PodGated)
 	note(t.groups.byID[p.group].marked, p.id, true, next.Phase == engine.PodGated && gate.RequestsNode(p.object()))
 	switch next.Phase {
 	case engine.PodGated:
@@ -279,7 +279,7 @@ func (t *groupTracker) holdEnd(p *trackedPod) time.Time {
 
 // updateGroups announces the groups of a workload that changed.
 func (t *groupTracker) updateGroups(owner workload.Owner) {
-	for _, g := range inOrder(t.groups.byOwner[owner]) {
+	for _, g := range inspect.InOrder(t.groups.byOwner[owner]) {
 		t.updateGroup(g)
 	}
 }
@@ -309,7 +309,7 @@ func (t *groupTracker) currentGroup(g *trackedGroup) engine.Group {
 		next.Owner.Superseded = set.HasLeftRevision(g.anyPod().object()) && ruleset.HoldsDeletions(t.policies.rules, w.set, t.pods.namespace(w.set.GetNamespace()).object)
 	}
 	if r := t.workloads.sets[g.set]; r != nil {
-		next.Owner.Settled = w.IsSteady(r.Wanted, min(r.availablePods, r.Live)) // the status may still count an evicted pod
+		next.Owner.Settled = w.IsSteady(r.Wanted, min(r.AvailablePods, r.Live)) // the status may still count an evicted pod
 		more, last := w.Ahead(&r.SetRevision, next.Lane)
 		next.More = more
 		if last != nil {
@@ -333,7 +333,7 @@ func (t *groupTracker) notePlacementRefused(id core.GroupID, nomination bool) {
 		return
 	}
 	g.placementRefused = true
-	for _, p := range inOrder(g.held) {
+	for _, p := range inspect.InOrder(g.gated) {
 		if p.prepared != "" {
 			t.translate(p)
 		}
@@ -356,16 +356,16 @@ func (t *groupTracker) notePlacementRefused(id core.GroupID, nomination bool) {
 // explains it.
 func (t *groupTracker) findRollback(owner workload.Owner) {
 	w := t.workloads.knownWorkload(owner)
-	for _, g := range inOrder(t.groups.byOwner[owner]) {
+	for _, g := range inspect.InOrder(t.groups.byOwner[owner]) {
 		if g == nil || g.announced.Lane != engine.LaneNormal { // nil: its pods have just moved to another group
 			continue
 		}
 		if r := t.workloads.sets[g.set]; r == nil || !w.GoesBack(&r.SetRevision) {
 			continue
 		}
-		for id, p := range inOrder(g.pods) {
+		for id, p := range inspect.InOrder(g.pods) {
 			waitsInShadow := !p.shadowUntil.IsZero() && p.announced.Phase != engine.PodPulled
-			if g.held[id] != nil || waitsInShadow {
+			if g.gated[id] != nil || waitsInShadow {
 				p.lane = engine.LaneRollback
 				t.translate(p)
 			}
@@ -393,8 +393,8 @@ func (t *groupTracker) takeOrders(owner workload.Owner, o metav1.Object) {
 // held now and were created before the order. An order without a time is for all of them.
 func (t *groupTracker) announceOrder(owner workload.Owner, text string) {
 	o, err := v1alpha1.ParseOrder(text)
-	for _, g := range inOrder(t.groups.byOwner[owner]) {
-		for _, p := range inOrder(g.held) {
+	for _, g := range inspect.InOrder(t.groups.byOwner[owner]) {
+		for _, p := range inspect.InOrder(g.gated) {
 			if err != nil || o.At.IsZero() || !p.object().CreationTimestamp.After(o.At) {
 				t.announceOverride(p, o.Now)
 			}

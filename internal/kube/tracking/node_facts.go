@@ -74,7 +74,7 @@ func (t *Tracker) FreedNodes() []NodeRelease {
 // after we did. They are sorted, and never held again.
 func (t *Tracker) LooseNodes(now time.Time) []NodeRelease {
 	var out []NodeRelease
-	for id, a := range inOrder(t.arrivals.byNode) {
+	for id, a := range inspect.InOrder(t.arrivals.byNode) {
 		if t.arrivalTracker.stageOf(now, t.nodes.byID[id]) != stageFreed {
 			continue
 		}

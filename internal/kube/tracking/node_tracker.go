@@ -68,13 +68,13 @@ func (t *nodeTracker) updateNode(now time.Time, n *corev1.Node) {
 		t.pools.refitPools(id, known.settled)
 	}
 	if last != nil && inspect.IsNotReady(last) && !inspect.IsNotReady(n) { // failures were not announced meanwhile
-		for pod := range inOrder(t.failures.failing[id]) {
+		for pod := range inspect.InOrder(t.failures.failing[id]) {
 			t.failures.announceFailures(now, t.pods.byID[pod])
 		}
 	}
 	t.notePreloaded(now, known, last)
 	t.arrivalTracker.updateArrival(now, known)
-	for claim, c := range inOrder(t.arrivals.claims) {
+	for claim, c := range inspect.InOrder(t.arrivals.claims) {
 		if c.isFor(n) { // the node stands for itself now
 			t.removeClaim(claim)
 		}
@@ -110,7 +110,7 @@ func (t *nodeTracker) resettle(now time.Time, n *trackedNode) {
 
 // expireStartups stops counting on nodes that have kept a startup taint for too long.
 func (t *nodeTracker) expireStartups(now time.Time) {
-	for id := range inOrder(t.nodes.starting) {
+	for id := range inspect.InOrder(t.nodes.starting) {
 		if n := t.nodes.byID[id]; !isYoung(now, n.object) {
 			t.resettle(now, n)
 		}
@@ -190,7 +190,7 @@ func (t *nodeTracker) updateNewNodes(now time.Time) {
 	t.capacity.invalidateGroups()
 	t.accounts.invalidate()
 	t.arrivalTracker.updateArrivals(now)
-	for id := range inOrder(t.arrivals.claims) {
+	for id := range inspect.InOrder(t.arrivals.claims) {
 		t.updateClaim(id)
 	}
 	t.pools.updateAllGrowth()
@@ -210,7 +210,7 @@ func (t *nodeTracker) updateNodePool(now time.Time, u *unstructured.Unstructured
 	}
 	t.templates.nodePools[u.GetName()] = template
 	t.templates.offers[u.GetName()] = offer
-	for _, n := range inOrder(t.nodes.byID) {
+	for _, n := range inspect.InOrder(t.nodes.byID) {
 		if n.poolLabel == u.GetName() {
 			t.resettle(now, n)
 		}

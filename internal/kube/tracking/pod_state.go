@@ -1,7 +1,6 @@
 package tracking
 
 import (
-	"cmp"
 	"time"
 	"unique"
 
@@ -105,9 +104,6 @@ func (p *trackedPod) subject() *corev1.Pod {
 	return p.object()
 }
 
-// expectedNode returns where the pod runs, or where it was sent as a replacement. Empty: not known.
-func (p *trackedPod) expectedNode() core.NodeID { return cmp.Or(p.announced.Node, p.prepared) }
-
 // belongsToStep reports whether a step of a Rollout pays for the pod's pulls, wherever the scheduler puts it.
 func (p *trackedPod) belongsToStep() bool { return p.step != nil || !p.stepReleasedAt.IsZero() }
 
@@ -117,7 +113,7 @@ type trackedGroup struct {
 	owner     workload.Owner
 	set       workload.Owner
 	pods      map[core.PodID]*trackedPod
-	held      map[core.PodID]*trackedPod
+	gated     map[core.PodID]*trackedPod
 	sample    *trackedPod // see anyPod
 	separated *inspect.SeparatedPods
 
@@ -163,17 +159,4 @@ func (s *podState) gatedIn(namespace string) int { return len(s.namespace(namesp
 // keepNamespace returns what is known of a namespace, and keeps it from now on.
 func (s *podState) keepNamespace(name string) *trackedNamespace {
 	return keep(s.namespaces, name, trackedNamespace{pods: map[core.PodID]*trackedPod{}, gated: map[core.PodID]bool{}})
-}
-
-// runningPods returns the pods of a workload that have their images, and are not being deleted.
-func (s *groupState) runningPods(owner workload.Owner) map[core.PodID]*trackedPod {
-	running := map[core.PodID]*trackedPod{}
-	for _, g := range s.byOwner[owner] {
-		for id, p := range g.pods {
-			if p.pullsFor == nil && p.announced.Phase == engine.PodPulled && !p.announced.Terminating {
-				running[id] = p
-			}
-		}
-	}
-	return running
 }

@@ -144,7 +144,7 @@ func (t *podTracker) countLive(p *trackedPod, live bool) {
 		return
 	}
 	p.countedLive = live
-	r := keep(t.workloads.sets, p.set(), replicaSet{owner: p.owner()})
+	r := keep(t.workloads.sets, p.set(), replicaSet{SetState: workload.SetState{Owner: p.owner()}})
 	if live {
 		r.Live++
 	} else {
@@ -195,7 +195,7 @@ func (t *podTracker) updateStandIn(now time.Time, c *stepClaim, i int, _, exists
 // withServiceAccountSecrets adds to a stand-in the pull secrets that the real pod will get from its ServiceAccount.
 // They decide which account the step waits for.
 func (t *podTracker) withServiceAccountSecrets(standIn *corev1.Pod) *corev1.Pod {
-	for _, g := range inOrder(t.groups.byOwner[workload.OwnerOf(standIn)]) {
+	for _, g := range inspect.InOrder(t.groups.byOwner[workload.OwnerOf(standIn)]) {
 		sibling := g.anyPod()
 		if secrets := ruleset.ServiceAccountSecrets(&standIn.Spec, sibling.object()); sibling.step == nil && len(secrets) > 0 {
 			standIn.Spec.ImagePullSecrets = secrets

@@ -47,7 +47,7 @@ type trackedPool struct {
 
 // refitPools checks for every pool whether it has the node. nil: the node is gone.
 func (t *poolTracker) refitPools(id core.NodeID, n *corev1.Node) {
-	for _, p := range inOrder(t.byID) {
+	for _, p := range inspect.InOrder(t.byID) {
 		access := engine.NodeNotSelected
 		if n != nil {
 			access = p.constraints.Access()(n)
@@ -115,7 +115,7 @@ func (t *poolTracker) leavePool(id core.PoolID) {
 }
 
 func (t *poolTracker) updateAllGrowth() {
-	for _, p := range inOrder(t.byID) {
+	for _, p := range inspect.InOrder(t.byID) {
 		if t.updateGrowth(p) {
 			t.announcePool(p)
 		}
@@ -131,7 +131,7 @@ func (t *poolTracker) invalidatePools() {
 
 // refreshPools announces the stale pools whose growth or name changed.
 func (t *poolTracker) refreshPools() {
-	for _, p := range inOrder(t.byID) {
+	for _, p := range inspect.InOrder(t.byID) {
 		if p.stale && t.updateGrowth(p) {
 			t.announcePool(p)
 		}

@@ -41,7 +41,7 @@ func (t *Tracker) Anonymous(budget string) []workload.Owner {
 			}
 		}
 	}
-	return sortedOwners(owners)
+	return workload.SortedOwners(owners)
 }
 
 // FailingPulls returns the pulls that fail now, in the order of pods and containers.
@@ -58,7 +58,7 @@ func (t *Tracker) FailingPulls() []FailingPull {
 // FailuresOf returns the pulls that fail now for a revision of a workload.
 func (t *Tracker) FailuresOf(owner workload.Owner, revision string) []FailingPull {
 	var out []FailingPull
-	for _, g := range inOrder(t.groups.byOwner[owner]) {
+	for _, g := range inspect.InOrder(t.groups.byOwner[owner]) {
 		if g.announced.Revision == revision {
 			out = append(out, t.failuresOf(g.pods)...)
 		}
@@ -67,8 +67,8 @@ func (t *Tracker) FailuresOf(owner workload.Owner, revision string) []FailingPul
 }
 
 func (t *Tracker) failuresOf(pods map[core.PodID]*trackedPod) (out []FailingPull) {
-	for _, p := range inOrder(pods) {
-		for _, failure := range inOrder(t.failures.failuresIn(p)) {
+	for _, p := range inspect.InOrder(pods) {
+		for _, failure := range inspect.InOrder(t.failures.failuresIn(p)) {
 			pull := failure.FailingPull
 			pull.Pod = p.object()
 			pull.Account = t.failures.accountOf(p, failure.PullFailure)
@@ -97,7 +97,7 @@ func (t *Tracker) UnknownRegistries() map[string]int {
 	pods := map[string]int{}
 	for id := range t.pods.askForNodes {
 		g := t.groups.byID[t.pods.byID[id].group]
-		if g.announced.Mode != engine.Enforce || !g.announced.Owner.Gated || g.announced.Owner.System || g.held[id] != nil {
+		if g.announced.Mode != engine.Enforce || !g.announced.Owner.Gated || g.announced.Owner.System || g.gated[id] != nil {
 			continue
 		}
 		for host := range t.hostsWithoutBudget(g) {
@@ -113,7 +113,7 @@ func (t *Tracker) HoldsWithoutBudget(host string) bool {
 		return false
 	}
 	for _, g := range t.groups.byID {
-		if len(g.held) > 0 && t.hostsWithoutBudget(g).Has(host) {
+		if len(g.gated) > 0 && t.hostsWithoutBudget(g).Has(host) {
 			return true
 		}
 	}
@@ -162,7 +162,7 @@ func (t *Tracker) vouches(g *trackedGroup, image core.Image) *trackedPod {
 
 // answered returns a pod of the group to which a registry answered when it pulled the image, or nil.
 func (t *Tracker) answered(g *trackedGroup, image core.Image) *trackedPod {
-	if len(g.held) == len(g.pods) { // a held pod is on no node
+	if len(g.gated) == len(g.pods) { // a held pod is on no node
 		return nil
 	}
 	for _, p := range g.pods {
@@ -234,7 +234,7 @@ func (t *Tracker) Drawing(id core.AccountID) []workload.Owner {
 			}
 		}
 	}
-	return sortedOwners(owners)
+	return workload.SortedOwners(owners)
 }
 
 // AccountsOf returns the accounts that the images of a revision draw on, sorted.

@@ -5,7 +5,6 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/intake"
@@ -14,17 +13,11 @@ import (
 // KeepsOldPods is [intake.Workload.KeepsOldPods] for a Deployment whose new template is being written. sets may include the
 // ReplicaSets of others.
 func KeepsOldPods(d *appsv1.Deployment, sets []appsv1.ReplicaSet, imagesGone func() bool) bool {
-	var w intake.Workload[*corev1.PodTemplateSpec]
+	w := intake.Workload[*corev1.PodTemplateSpec]{Revisions: workload.RevisionsOf(d, sets)}
 	var reused *workload.SetRevision
-	for i := range sets {
-		if !metav1.IsControlledBy(&sets[i], d) {
-			continue
-		}
-		var set replicaSet
-		set.observe(&sets[i])
-		w.Revisions = append(w.Revisions, &set.SetRevision)
+	for _, set := range w.Revisions {
 		if workload.SameTemplate(d, set.Template) {
-			reused = &set.SetRevision
+			reused = set
 		}
 	}
 	if reused == nil {

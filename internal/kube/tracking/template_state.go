@@ -37,7 +37,7 @@ type templateState struct {
 func (s *templateState) additions() estimate.Additions {
 	a := estimate.AdditionsOf(s.nodeGroups.status, s.offers)
 	a.NamespaceLabels = func(name string) map[string]string { return s.pods.namespace(name).labels }
-	for name, template := range inOrder(s.nodePools) {
+	for name, template := range inspect.InOrder(s.nodePools) {
 		template.Images = s.preloaded[name]
 		a.NodePools = append(a.NodePools, template)
 	}
@@ -61,8 +61,8 @@ func (s *templateState) withSecrets(set *appsv1.DaemonSet) *appsv1.DaemonSet {
 	return set
 }
 
-// nodeGroup returns the group of all nodes that pull the same images for themselves as this one,
-// and what their DaemonSet pods request. Only paced images count.
+// nodeGroup returns the engine's group for new nodes of a template, and the resources that their DaemonSet pods request. Nodes
+// share a group if they pull the same paced images when they start.
 func (s *templateState) nodeGroup(template inspect.NodeTemplate) (nodes engine.Group, daemonsTake engine.Spare) {
 	bundle := estimate.BundleFor(s.additions(), template, s.policies.rules, s.accounts.accountsFor)
 	for _, set := range bundle.DaemonSets {

@@ -6,6 +6,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/pullpace/pace/internal/kube/deletions"
 	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/kube/internal/rollouts"
 	"github.com/pullpace/pace/internal/kube/ruleset"
@@ -32,31 +33,23 @@ type Tracker struct {
 	groups    *groupState
 	workloads *workloadState
 	steps     *stepState
-	deletions *deletionState
 
 	// Each of these parts has one job, and may use the fields above it.
-	nodeGroups      *nodeGroupState
-	policies        *policyState
-	accounts        *accountTracker
-	templates       *templateState
-	pools           *poolTracker
-	capacity        *capacityTracker
-	failures        *failureTracker
-	pullEvents      *pullEventTracker
-	ungated         *ungatedTracker
-	groupTracker    *groupTracker
-	arrivalTracker  *arrivalTracker
-	podTracker      *podTracker
-	nodeTracker     *nodeTracker
-	stepTracker     *stepTracker
-	prePulls        *prePullTracker
-	previews        *previewTracker
-	deletionTracker *deletionTracker
-	drains          *drainTracker
-	siblings        *siblingTracker
-	onDelete        *onDeleteTracker
-	replacements    *replacementTracker
-	wakes           *wakeTracker
+	nodeGroups     *nodeGroupState
+	policies       *policyState
+	accounts       *accountTracker
+	templates      *templateState
+	pools          *poolTracker
+	capacity       *capacityTracker
+	failures       *failureTracker
+	pullEvents     *pullEventTracker
+	ungated        *ungatedTracker
+	groupTracker   *groupTracker
+	arrivalTracker *arrivalTracker
+	podTracker     *podTracker
+	nodeTracker    *nodeTracker
+	stepTracker    *stepTracker
+	deletions      *deletions.Tracker
 
 	earlier earlierEvictions
 }
@@ -101,7 +94,6 @@ func NewTracker() *Tracker {
 		failingSets: map[workload.Owner]*appsv1.ReplicaSet{},
 	}
 	t.steps = &stepState{byRollout: map[workload.Owner]*intake.Steps[rollouts.Step]{}}
-	t.deletions = newDeletionState()
 	t.nodeGroups = &nodeGroupState{nodes: t.nodes, members: inspect.Index[string, core.NodeID, *trackedNode]{}, unseen: map[string]int{}}
 	t.policies = &policyState{pods: t.pods, workloads: t.workloads, rules: &ruleset.Rules{}}
 	t.accounts = &accountTracker{
@@ -168,35 +160,11 @@ func NewTracker() *Tracker {
 		runs:         map[[2]string]bool{},
 		unsure:       map[rollouts.Step]rollouts.Run{},
 	}
-	t.prePulls = &prePullTracker{
-		events: t.events, nodes: t.nodes, pods: t.pods, deletions: t.deletions,
-		failures: t.failures, podTracker: t.podTracker,
+	view := &deletionView{
+		events: t.events, nodes: t.nodes, pods: t.pods, groups: t.groups, workloads: t.workloads, policies: t.policies,
+		capacity: t.capacity, failures: t.failures, groupTracker: t.groupTracker, podTracker: t.podTracker,
 	}
-	t.previews = &previewTracker{pods: t.pods, policies: t.policies, byKey: map[ruleset.ReplacementKey]*trackedReplacement{}}
-	fit := &fitTracker{nodes: t.nodes, pods: t.pods, groups: t.groups, capacity: t.capacity}
-	targets := &targetTracker{nodes: t.nodes, groups: t.groups, workloads: t.workloads, deletions: t.deletions, capacity: t.capacity, fit: fit}
-	t.siblings = &siblingTracker{groups: t.groups, workloads: t.workloads, deletions: t.deletions}
-	t.onDelete = &onDeleteTracker{pods: t.pods, groups: t.groups, policies: t.policies, deletions: t.deletions, sets: map[workload.Owner]*onDeleteSet{}}
-	outdated := &outdatedTracker{pods: t.pods, groups: t.groups, workloads: t.workloads, policies: t.policies, deletions: t.deletions}
-	holds := &holdTracker{
-		pods: t.pods, workloads: t.workloads, deletions: t.deletions,
-		previews: t.previews, targets: targets, prePulls: t.prePulls, siblings: t.siblings, outdated: outdated,
-	}
-	daemons := &daemonTracker{nodes: t.nodes, pods: t.pods, groups: t.groups, workloads: t.workloads, policies: t.policies, deletions: t.deletions}
-	t.deletionTracker = &deletionTracker{
-		nodes: t.nodes, pods: t.pods, groups: t.groups, workloads: t.workloads, policies: t.policies, deletions: t.deletions,
-		prePulls: t.prePulls, previews: t.previews, targets: targets, holds: holds, daemons: daemons, outdated: outdated,
-	}
-	t.drains = &drainTracker{
-		nodes: t.nodes, pods: t.pods, workloads: t.workloads, policies: t.policies, deletions: t.deletions,
-		prePulls: t.prePulls, previews: t.previews, targets: targets, holds: holds,
-		waiting: map[core.NodeID]*waitingNode{},
-	}
-	t.replacements = &replacementTracker{
-		pods: t.pods, groups: t.groups, workloads: t.workloads, policies: t.policies, deletions: t.deletions,
-		fit: fit, groupTracker: t.groupTracker,
-	}
-	t.wakes = &wakeTracker{pods: t.pods, workloads: t.workloads, deletions: t.deletions, byOwner: map[workload.Owner]*wakeSchedule{}}
+	t.deletions = deletions.NewTracker(view, view)
 	t.steps.progress = t.workloads.stepProgress
 	// This is the only call from a part to one that is built after it: a step adds and removes its stand-in pods.
 	t.steps.stand = t.podTracker.updateStandIn
@@ -211,7 +179,7 @@ func (t *Tracker) Rules(r *ruleset.Rules) []engine.Event {
 	t.policies.rules = r
 	t.accounts.announceAccounts()
 	if !same {
-		for _, n := range inOrder(t.nodes.byID) {
+		for _, n := range inspect.InOrder(t.nodes.byID) {
 			next := n.announced
 			next.Egress = ruleset.NodeEgress(r, n.object)
 			t.nodeTracker.announceNode(n, next)
@@ -232,7 +200,7 @@ func (t *Tracker) Advance(now time.Time) []engine.Event {
 		t.groupTracker.translateAll()
 	}
 	t.nodeTracker.expireStartups(now)
-	for id, a := range inOrder(t.arrivals.byNode) {
+	for id, a := range inspect.InOrder(t.arrivals.byNode) {
 		if s := t.arrivalTracker.stageOf(now, t.nodes.byID[id]); s == stageOver || (s == stagePulling && a.standIn.Phase == engine.PodGated) {
 			t.arrivalTracker.updateArrival(now, t.nodes.byID[id])
 		}
@@ -247,33 +215,33 @@ func (t *Tracker) Advance(now time.Time) []engine.Event {
 
 // World returns everything as last announced.
 func (t *Tracker) World() engine.World {
-	for _, a := range inOrder(t.accounts.byID) {
+	for _, a := range inspect.InOrder(t.accounts.byID) {
 		t.events.emit(engine.Event{Account: &a})
 	}
-	for _, n := range inOrder(t.nodes.byID) {
+	for _, n := range inspect.InOrder(t.nodes.byID) {
 		t.events.emit(engine.Event{Node: new(n.announced)})
 		if n.spare.Node != "" {
 			t.events.emit(engine.Event{Spare: new(n.spare)})
 		}
 	}
-	for _, p := range inOrder(t.pools.byID) {
+	for _, p := range inspect.InOrder(t.pools.byID) {
 		t.pools.announcePool(p)
 	}
-	for _, g := range inOrder(t.groups.byID) {
+	for _, g := range inspect.InOrder(t.groups.byID) {
 		t.events.emit(engine.Event{Group: new(g.announced)})
 	}
-	for _, p := range inOrder(t.pods.byID) {
+	for _, p := range inspect.InOrder(t.pods.byID) {
 		t.events.emit(engine.Event{Pod: new(p.announced)})
 	}
 	var standIns []engine.Pod
-	for _, c := range inOrder(t.arrivals.claims) {
+	for _, c := range inspect.InOrder(t.arrivals.claims) {
 		t.events.emit(engine.Event{Node: new(c.announcedNode)})
 		standIns = append(standIns, c.standIn)
 	}
-	for _, b := range inOrder(t.arrivals.bundles) {
+	for _, b := range inspect.InOrder(t.arrivals.bundles) {
 		t.events.emit(engine.Event{Group: new(b.announced)})
 	}
-	for _, a := range inOrder(t.arrivals.byNode) {
+	for _, a := range inspect.InOrder(t.arrivals.byNode) {
 		standIns = append(standIns, a.standIn)
 	}
 	for _, p := range standIns {

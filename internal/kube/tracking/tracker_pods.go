@@ -37,14 +37,14 @@ func (t *Tracker) Pod(now time.Time, p *corev1.Pod) []engine.Event {
 
 // PackedPod is [Tracker.Pod] for a pod from the controller's cache. The tracker keeps it packed.
 func (t *Tracker) PackedPod(now time.Time, p packed.Ref) []engine.Event {
-	t.deletions.seePod(p)
+	t.deletions.ObservePod(p)
 	t.podTracker.updatePod(now, p, nil)
 	return t.events.take()
 }
 
 // PodGone takes in the end of a pod.
 func (t *Tracker) PodGone(id core.PodID) []engine.Event {
-	t.deletions.forgetPod(id)
+	t.deletions.ForgetPod(id)
 	t.podTracker.removePod(id)
 	return t.events.take()
 }

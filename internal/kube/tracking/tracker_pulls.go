@@ -18,7 +18,7 @@ func (t *Tracker) NewImages() []PacedImage {
 // kubelet writes the Event Pulled before the status that shows the start. Advance emits what had to wait for its pod.
 func (t *Tracker) PullEvent(now time.Time, seen engine.PullSeen) []engine.Event {
 	t.pullEvents.see(now, seen)
-	t.prePulls.notePulling(seen.Pod)
+	t.deletions.ObservePulling(seen.Pod)
 	return t.events.take()
 }
 

@@ -23,19 +23,19 @@ import (
 func (t *Tracker) ReplicaSet(rs *appsv1.ReplicaSet) []engine.Event {
 	id := workload.Owner{Kind: workload.ReplicaSetKind, Namespace: rs.Namespace, Name: rs.Name}
 	r := keep(t.workloads.sets, id, replicaSet{})
-	r.owner = id
+	r.Owner = id
 	if ref := metav1.GetControllerOf(rs); ref != nil {
-		r.owner = workload.Owner{Kind: ref.Kind, Namespace: rs.Namespace, Name: ref.Name}
+		r.Owner = workload.Owner{Kind: ref.Kind, Namespace: rs.Namespace, Name: ref.Name}
 	}
-	r.observe(rs)
+	r.Observe(rs)
 	_, copied := rs.Annotations[v1alpha1.AnnotationSaved]
 	note(t.workloads.copies, id, rs, copied)
 	note(t.workloads.failingSets, id, rs, failsToCreate(rs))
-	if w := t.workloads.keepWorkload(r.owner); !slices.Contains(w.Revisions, &r.SetRevision) {
+	if w := t.workloads.keepWorkload(r.Owner); !slices.Contains(w.Revisions, &r.SetRevision) {
 		w.Revisions = append(w.Revisions, &r.SetRevision)
 	}
-	t.groupTracker.findRollback(r.owner)
-	t.groupTracker.updateGroups(r.owner)
+	t.groupTracker.findRollback(r.Owner)
+	t.groupTracker.updateGroups(r.Owner)
 	return t.events.take()
 }
 
@@ -48,7 +48,7 @@ func (t *Tracker) ReplicaSetGone(namespace, name string) []engine.Event {
 	if r == nil {
 		return nil
 	}
-	w := t.workloads.knownWorkload(r.owner)
+	w := t.workloads.knownWorkload(r.Owner)
 	w.Revisions = slices.DeleteFunc(w.Revisions, func(other *workload.SetRevision) bool { return other == &r.SetRevision })
 	r.deleted = true
 	if r.Live <= 0 {
@@ -112,7 +112,7 @@ func (t *Tracker) DeadlineStays(j *batchv1.Job) []engine.Event {
 	if w := t.workloads.knownWorkload(owner); w.job != nil && w.job.UID == j.UID && !w.deadlineFixed {
 		w.deadlineFixed = true
 		for _, g := range t.groups.byOwner[owner] {
-			for _, p := range g.held {
+			for _, p := range g.gated {
 				t.groupTracker.translate(p)
 			}
 		}
@@ -178,7 +178,7 @@ func (t *Tracker) EndStep(now time.Time, s rollouts.Step) []engine.Event {
 func ObserveSet(t *Tracker, set client.Object) []engine.Event {
 	owner := workload.Owner{Kind: workload.KindName(set), Namespace: set.GetNamespace(), Name: set.GetName()}
 	t.workloads.keepWorkload(owner).observeSet(set)
-	t.onDelete.see(owner, set)
+	t.deletions.ObserveSet(owner, set)
 	t.groupTracker.takeOrders(owner, set)
 	return t.events.take()
 }
@@ -186,7 +186,7 @@ func ObserveSet(t *Tracker, set client.Object) []engine.Event {
 // ForgetSet takes in the end of a [workload.Set].
 func ForgetSet(t *Tracker, owner workload.Owner) []engine.Event {
 	delete(t.workloads.byOwner, owner)
-	t.onDelete.see(owner, nil)
+	t.deletions.ObserveSet(owner, nil)
 	t.groupTracker.updateGroups(owner)
 	return t.events.take()
 }

@@ -19,17 +19,17 @@ import (
 // Altered returns the Deployments with fields that Pace changed, sorted.
 func (t *Tracker) Altered() []workload.Altered {
 	copiesOf := map[workload.Owner][]*appsv1.ReplicaSet{}
-	for _, id := range sortedOwners(t.workloads.copies) {
+	for _, id := range workload.SortedOwners(t.workloads.copies) {
 		if r := t.workloads.sets[id]; r != nil {
-			copiesOf[r.owner] = append(copiesOf[r.owner], t.workloads.copies[id])
+			copiesOf[r.Owner] = append(copiesOf[r.Owner], t.workloads.copies[id])
 		}
 	}
 	var out []workload.Altered
-	for _, owner := range sortedOwners(t.workloads.altered) {
+	for _, owner := range workload.SortedOwners(t.workloads.altered) {
 		w := t.workloads.byOwner[owner]
 		a := workload.Altered{Deployment: w.deployment, Sets: copiesOf[owner], May: t.mayHold(w)}
 		for _, g := range t.groups.byOwner[owner] {
-			a.Held = a.Held || len(g.held) > 0
+			a.Held = a.Held || len(g.gated) > 0
 		}
 		if !a.Held {
 			a = t.Unheld(a)
@@ -45,7 +45,7 @@ func (t *Tracker) Unprepared() []*appsv1.Deployment {
 	held := map[workload.Owner]bool{}
 	for id, g := range t.groups.byID {
 		w := t.workloads.knownWorkload(g.owner)
-		if len(g.held) == 0 || w.deployment == nil || w.Settled || t.workloads.altered[g.owner] || g.announced.Lane != engine.LaneNormal {
+		if len(g.gated) == 0 || w.deployment == nil || w.Settled || t.workloads.altered[g.owner] || g.announced.Lane != engine.LaneNormal {
 			continue
 		}
 		if !held[g.owner] && len(t.HeldPods(id)) > 0 && t.mayHold(w) {
@@ -53,7 +53,7 @@ func (t *Tracker) Unprepared() []*appsv1.Deployment {
 		}
 	}
 	var out []*appsv1.Deployment
-	for _, owner := range sortedOwners(held) {
+	for _, owner := range workload.SortedOwners(held) {
 		out = append(out, t.workloads.byOwner[owner].deployment)
 	}
 	return out
@@ -101,11 +101,11 @@ func (t *Tracker) mayHold(w *trackedWorkload) bool {
 // marks of holds that are over. They are sorted.
 func (t *Tracker) DueJobs(now time.Time) []workload.DueJob {
 	var due []workload.DueJob
-	for _, owner := range sortedOwners(t.workloads.timedJobs) {
+	for _, owner := range workload.SortedOwners(t.workloads.timedJobs) {
 		job := t.workloads.byOwner[owner].job
 		d := workload.DueJob{Job: job}
 		for _, g := range t.groups.byOwner[owner] {
-			for _, p := range g.held {
+			for _, p := range g.gated {
 				if !p.releasing {
 					d.Since = quota.Earlier(d.Since, p.object().CreationTimestamp.Time)
 					d.Until = quota.Later(d.Until, gate.HoldUntil(p.object()))
@@ -212,8 +212,8 @@ func (t *Tracker) RolloutOf(owner workload.Owner) *unstructured.Unstructured {
 // has none any more, sorted. `kubectl rollout undo` would copy it back.
 func (t *Tracker) Copies() []*appsv1.ReplicaSet {
 	var out []*appsv1.ReplicaSet
-	for _, id := range sortedOwners(t.workloads.copies) {
-		if r := t.workloads.sets[id]; r == nil || !t.workloads.altered[r.owner] {
+	for _, id := range workload.SortedOwners(t.workloads.copies) {
+		if r := t.workloads.sets[id]; r == nil || !t.workloads.altered[r.Owner] {
 			out = append(out, t.workloads.copies[id])
 		}
 	}

@@ -51,13 +51,8 @@ type trackedWorkload struct {
 	override      string    // a person's order to release its pods, as written
 	judged        judged
 
-	// digest identifies the pod template of digested, which is the object as it was when that was last needed.
-	digest   string
-	digested client.Object
 	// templates are those of set.
 	templates templateHistory
-	// mayAwait says that some of its gated pods have waited for their predecessors.
-	mayAwait bool
 }
 
 // object returns the Deployment or the set, or nil.
@@ -87,34 +82,13 @@ type judged struct {
 
 // replicaSet is what is known of a ReplicaSet, to tell what its pods are for.
 type replicaSet struct {
-	workload.SetRevision
-	owner         workload.Owner
-	reportedPods  int  // how many pods its status reports
-	availablePods int  // how many of those have been ready for minReadySeconds
-	unobserved    bool // its controller has yet to act on its latest spec
-	deleted       bool // it was deleted, but its pods still exist
+	workload.SetState
+	deleted bool // it was deleted, but its pods still exist
 }
 
 type trackedRollout struct {
 	*rollouts.Rollout
 	object *unstructured.Unstructured
-}
-
-// observe takes in what a ReplicaSet says.
-func (r *replicaSet) observe(rs *appsv1.ReplicaSet) {
-	r.Number = workload.Revision(rs)
-	r.Created = rs.CreationTimestamp.Time
-	r.Template = &rs.Spec.Template
-	r.First = workload.FirstRevision(rs)
-	r.Returned = r.First < r.Number
-	r.Wanted = int(ptr.Deref(rs.Spec.Replicas, 1))
-	r.Served = min(max(r.Served, int(rs.Status.ReadyReplicas)), r.Wanted)
-	r.reportedPods = int(rs.Status.Replicas)
-	r.unobserved = rs.Status.ObservedGeneration < rs.Generation
-	r.availablePods = int(rs.Status.ReadyReplicas)
-	if rs.Spec.MinReadySeconds > 0 {
-		r.availablePods = int(rs.Status.AvailableReplicas)
-	}
 }
 
 // failsToCreate reports whether a ReplicaSet lacks pods and reports a failure. The reason of that condition does not count, because it
@@ -130,7 +104,7 @@ func failsToCreate(rs *appsv1.ReplicaSet) bool {
 // this one. The ReplicaSet may report more, as the two are watched apart. In doubt the answer is a
 // normal rollout: after a restart we know only of pods that serve now.
 func (w *trackedWorkload) laneOf(r *replicaSet, live int) engine.Lane {
-	return engine.LaneOf(w.GoesBack(&r.SetRevision), max(live, r.reportedPods), r.Served)
+	return engine.LaneOf(w.GoesBack(&r.SetRevision), max(live, r.ReportedPods), r.Served)
 }
 
 // newest returns the ReplicaSet of a Deployment's newest template, or nil while it is not known.
@@ -146,20 +120,6 @@ func (w *trackedWorkload) newest() *workload.SetRevision {
 		}
 	}
 	return nil
-}
-
-// nextRevision returns the revision label of the workload's next pods, or a value that no pod has if that is not known yet.
-func (w *trackedWorkload) nextRevision() string {
-	var revision string
-	if set, isOrdered := workload.As[workload.Ordered](w.set); isOrdered && set.Counts().Observed {
-		revision = set.NewestRevision()
-	}
-	for _, r := range w.Revisions {
-		if w.deployment != nil && r.Template != nil && workload.SameTemplate(w.deployment, r.Template) {
-			revision = r.Template.Labels[appsv1.DefaultDeploymentUniqueLabelKey]
-		}
-	}
-	return cmp.Or(revision, "next")
 }
 
 // knownWorkload returns what is known of a workload, to read it only. It is never nil.

@@ -28,6 +28,7 @@ var _ PerNode = daemonSet{}
 
 func (d daemonSet) Template() (*corev1.PodTemplateSpec, int) { return &d.object.Spec.Template, 1 }
 func (d daemonSet) Selector() *metav1.LabelSelector          { return d.object.Spec.Selector }
+func (d daemonSet) Recreates() bool                          { return false }
 
 func (d daemonSet) Order() Order {
 	switch strategy := d.object.Spec.UpdateStrategy; {
@@ -57,7 +58,7 @@ func (d daemonSet) Replaces(old Deleted) (together int, replaces bool) {
 }
 
 func (d daemonSet) IsPremature(Deleted, func(string) (*corev1.Pod, error)) bool    { return false }
-func (d daemonSet) MayWantBack(*corev1.Pod, SetRevision) bool                      { return !d.Counts().Observed }
+func (d daemonSet) MayRetainPod(*corev1.Pod, SetRevision) bool                     { return !d.Counts().Observed }
 func (d daemonSet) ReturnsFromNewestTemplate(*appsv1.ReplicaSet, *corev1.Pod) bool { return true }
 
 func (d daemonSet) Complete(next, running *corev1.Pod) {

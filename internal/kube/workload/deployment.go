@@ -30,13 +30,16 @@ func deploymentAdapter() adapter {
 
 type deployment struct{ object *appsv1.Deployment }
 
-var _ Rolling = deployment{}
+var _ Replicated = deployment{}
 
 func (d deployment) Template() (*corev1.PodTemplateSpec, int) {
 	return &d.object.Spec.Template, int(d.Counts().Wanted)
 }
-func (d deployment) Selector() *metav1.LabelSelector { return d.object.Spec.Selector }
-func (d deployment) Complete(_, _ *corev1.Pod)       {}
+func (d deployment) Selector() *metav1.LabelSelector            { return d.object.Spec.Selector }
+func (d deployment) Complete(_, _ *corev1.Pod)                  {}
+func (d deployment) Recreates() bool                            { return Recreates(d.object) }
+func (d deployment) IsAltered() bool                            { return IsAltered(d.object) }
+func (d deployment) HasTemplate(t *corev1.PodTemplateSpec) bool { return SameTemplate(d.object, t) }
 
 func (d deployment) Order() Order {
 	if !Surges(d.object) || LosesAllPods(d.object) {
@@ -93,13 +96,67 @@ func (d deployment) IsPremature(old Deleted, _ func(string) (*corev1.Pod, error)
 	})
 }
 
-func (d deployment) MayWantBack(_ *corev1.Pod, own SetRevision) bool {
+func (d deployment) MayRetainPod(_ *corev1.Pod, own SetRevision) bool {
 	return own.Template != nil && SameTemplate(d.object, own.Template) && !d.object.Spec.Paused && own.Live <= int(d.Counts().Wanted)
 }
 
 // ReturnsFromNewestTemplate is false if an old ReplicaSet replaces the pod itself.
 func (d deployment) ReturnsFromNewestTemplate(set *appsv1.ReplicaSet, _ *corev1.Pod) bool {
 	return set != nil && (SameTemplate(d.object, &set.Spec.Template) || hasSurplus(set))
+}
+
+// AsRolledOut differs from the spec because a Deployment does not undo the step that it has begun:
+//
+//   - Its old ReplicaSet stays scaled down if it gets more replicas or a lower maxUnavailable.
+//   - While it is paused, it ignores changes of its template. The replacements are still those of the ReplicaSet that it has scaled up.
+func (d deployment) AsRolledOut(sets []*SetRevision) client.Object {
+	out := d.object
+	keepsPods := slices.ContainsFunc(sets, func(r *SetRevision) bool { return r.Served > 0 })
+	if !keepsPods && len(sets) > 1 && d.Order() != DeletesBefore {
+		out = new(*out)
+		out.Spec.Strategy.RollingUpdate = &appsv1.RollingUpdateDeployment{MaxUnavailable: new(intstr.FromString("100%"))}
+	}
+	var starting *SetRevision
+	for _, r := range sets {
+		if r.Template != nil && r.Served < r.Wanted && (starting == nil || r.Number > starting.Number) {
+			starting = r
+		}
+	}
+	if out.Spec.Paused && starting != nil && !d.HasTemplate(starting.Template) {
+		out = new(*out)
+		out.Spec.Template = *starting.Template.DeepCopy()
+		delete(out.Spec.Template.Labels, appsv1.DefaultDeploymentUniqueLabelKey)
+	}
+	return out
+}
+
+func (d deployment) CountUnwantedPods(sets []*SetRevision) (pods int) {
+	effective := d.AsRolledOut(sets).(*appsv1.Deployment)
+	for _, r := range sets {
+		wanted := r.Wanted
+		if LosesAllPods(effective) && !effective.Spec.Paused { // with a surge, it scales them down only after it has created new pods
+			wanted = 0
+		}
+		if r.Live > wanted && r.Template != nil && !SameTemplate(effective, r.Template) {
+			pods += r.Live - wanted
+		}
+	}
+	return pods
+}
+
+// CountServingPods takes the lower of two counts, because a cache does not know which pods are Ready, and the status of a ReplicaSet
+// lags behind deletions.
+func (d deployment) CountServingPods(running map[*SetState]int) (serving int) {
+	for set, pods := range running {
+		if set == nil || set.Template == nil {
+			continue
+		}
+		if d.HasTemplate(set.Template) { // nothing keeps the pods that it does not want
+			pods = min(pods, set.Wanted)
+		}
+		serving += min(pods, set.AvailablePods)
+	}
+	return serving
 }
 
 // IsSettled reports whether the last rollout of a Deployment is complete.
@@ -174,13 +231,6 @@ func withoutHash(labels map[string]string) map[string]string {
 
 func Recreates(d *appsv1.Deployment) bool {
 	return d.Spec.Strategy.Type == appsv1.RecreateDeploymentStrategyType
-}
-
-// UndoNeedsRevision reports whether `kubectl rollout undo` may skip the running revision while the rollout of a workload is held. It
-// takes the ReplicaSet with the second highest revision, and a Recreate Deployment has none for its new template until all old pods have gone.
-func UndoNeedsRevision(object client.Object) bool {
-	d, isDeployment := object.(*appsv1.Deployment)
-	return isDeployment && Recreates(d)
 }
 
 // Surges reports whether a Deployment may have more pods than replicas.

@@ -37,6 +37,7 @@ func (s workerSet) Template() (*corev1.PodTemplateSpec, int) { return &s.object.
 func (s workerSet) Selector() *metav1.LabelSelector          { return nil }
 func (s workerSet) Order() workload.Order                    { return workload.DeletesBefore }
 func (s workerSet) Counts() workload.Counts                  { return workload.Counts{Wanted: 1, Observed: true} }
+func (s workerSet) Recreates() bool                          { return false }
 func (s workerSet) Complete(_, _ *corev1.Pod)                {}
 
 func (s workerSet) IsUpdated(pod *corev1.Pod) bool {
@@ -44,7 +45,7 @@ func (s workerSet) IsUpdated(pod *corev1.Pod) bool {
 }
 
 func (s workerSet) Replaces(old workload.Deleted) (int, bool)                      { return 1, !s.IsUpdated(old.Pod) }
-func (s workerSet) MayWantBack(*corev1.Pod, workload.SetRevision) bool             { return false }
+func (s workerSet) MayRetainPod(*corev1.Pod, workload.SetRevision) bool            { return false }
 func (s workerSet) ReturnsFromNewestTemplate(*appsv1.ReplicaSet, *corev1.Pod) bool { return true }
 
 func (s workerSet) IsPremature(workload.Deleted, func(string) (*corev1.Pod, error)) bool {

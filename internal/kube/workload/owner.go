@@ -2,6 +2,7 @@ package workload
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 
@@ -138,4 +139,11 @@ func ControllerLabels() []string {
 		appsv1.DefaultDeploymentUniqueLabelKey, appsv1.ControllerRevisionHashLabelKey, rollouts.PodHashLabel,
 		appsv1.StatefulSetPodNameLabel, appsv1.PodIndexLabel, templateGenerationLabel,
 	}
+}
+
+// SortedOwners returns the keys of a map by namespace, kind and name.
+func SortedOwners[V any](owners map[Owner]V) []Owner {
+	return slices.SortedFunc(maps.Keys(owners), func(a, b Owner) int {
+		return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Name, b.Name))
+	})
 }

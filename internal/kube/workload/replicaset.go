@@ -55,3 +55,42 @@ func FirstRevision(rs *appsv1.ReplicaSet) int {
 
 // SetRevision is a revision of a workload that makes ReplicaSets.
 type SetRevision = intake.Revision[*corev1.PodTemplateSpec]
+
+// SetState is what is known of a ReplicaSet.
+type SetState struct {
+	SetRevision
+	// Owner is its workload, or the ReplicaSet itself if it has none.
+	Owner         Owner
+	ReportedPods  int  // how many pods its status reports
+	AvailablePods int  // how many of those have been ready for minReadySeconds
+	Unobserved    bool // its controller has yet to act on its latest spec
+}
+
+// Observe records the spec and the status of the ReplicaSet.
+func (r *SetState) Observe(rs *appsv1.ReplicaSet) {
+	r.Number = Revision(rs)
+	r.Created = rs.CreationTimestamp.Time
+	r.Template = &rs.Spec.Template
+	r.First = FirstRevision(rs)
+	r.Returned = r.First < r.Number
+	r.Wanted = int(ptr.Deref(rs.Spec.Replicas, 1))
+	r.Served = min(max(r.Served, int(rs.Status.ReadyReplicas)), r.Wanted)
+	r.ReportedPods = int(rs.Status.Replicas)
+	r.Unobserved = rs.Status.ObservedGeneration < rs.Generation
+	r.AvailablePods = int(rs.Status.ReadyReplicas)
+	if rs.Spec.MinReadySeconds > 0 {
+		r.AvailablePods = int(rs.Status.AvailableReplicas)
+	}
+}
+
+// RevisionsOf returns the revisions of those ReplicaSets that belong to a workload.
+func RevisionsOf(owner metav1.Object, sets []appsv1.ReplicaSet) (revisions []*SetRevision) {
+	for i := range sets {
+		if metav1.IsControlledBy(&sets[i], owner) {
+			var set SetState
+			set.Observe(&sets[i])
+			revisions = append(revisions, &set.SetRevision)
+		}
+	}
+	return revisions
+}

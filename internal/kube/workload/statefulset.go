@@ -116,7 +116,7 @@ func (s statefulSet) IsPremature(old Deleted, readPod func(name string) (*corev1
 	return s.WillUpdate(higher) || higher.DeletionTimestamp != nil || !inspect.UnreadySince(higher).IsZero()
 }
 
-func (s statefulSet) MayWantBack(pod *corev1.Pod, _ SetRevision) bool {
+func (s statefulSet) MayRetainPod(pod *corev1.Pod, _ SetRevision) bool {
 	return !s.isObserved() && s.WillUpdate(pod)
 }
 

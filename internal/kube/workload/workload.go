@@ -1,6 +1,8 @@
 package workload
 
 import (
+	"cmp"
+
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -19,20 +21,37 @@ type Rolling interface {
 	Selector() *metav1.LabelSelector
 	Order() Order
 	Counts() Counts
+	// Recreates reports whether it deletes all outdated pods before it creates any.
+	Recreates() bool
 	// Replaces reports whether a pod that the controller deletes is outdated, and gets a replacement. together is how many pods the
 	// rollout deletes before it starts any.
 	Replaces(d Deleted) (together int, replaces bool)
 	// IsPremature reports whether the controller cannot want the deletion of an outdated pod yet. It is false wherever Kubernetes
 	// does not guarantee an order, because a mistake would stall the rollout. readPod returns a pod of the same namespace.
 	IsPremature(d Deleted, readPod func(name string) (*corev1.Pod, error)) bool
-	// MayWantBack reports whether it may want a pod again, after a rollback, that its controller is about to delete. own is the
-	// pod's ReplicaSet, if it has one and that is known.
-	MayWantBack(pod *corev1.Pod, own SetRevision) bool
+	// MayRetainPod reports whether a rollback may have made the workload want a pod that its controller is still about to delete.
+	// own is the pod's ReplicaSet, if it has one and that is known.
+	MayRetainPod(pod *corev1.Pod, own SetRevision) bool
 	// ReturnsFromNewestTemplate reports whether it answers the loss of a pod with one of its newest template. set is the pod's
 	// ReplicaSet, or nil.
 	ReturnsFromNewestTemplate(set *appsv1.ReplicaSet, pod *corev1.Pod) bool
 	// Complete adds to a pod of its template what the controller would add when it replaces a running pod.
 	Complete(next, running *corev1.Pod)
+}
+
+// Replicated is a Rolling workload that has a ReplicaSet for each of its templates. sets are those ReplicaSets.
+type Replicated interface {
+	Rolling
+	// HasTemplate reports whether the template of a ReplicaSet is its newest.
+	HasTemplate(*corev1.PodTemplateSpec) bool
+	// AsRolledOut returns the object with the strategy and the template that are in effect.
+	AsRolledOut(sets []*SetRevision) client.Object
+	// CountUnwantedPods counts the pods that the ReplicaSets of earlier templates have and no longer want.
+	CountUnwantedPods(sets []*SetRevision) int
+	// CountServingPods returns how many pods serve, given how many of each ReplicaSet run.
+	CountServingPods(running map[*SetState]int) int
+	// IsAltered reports whether Pace has changed its fields for the sake of gated pods.
+	IsAltered() bool
 }
 
 // Set is a Rolling workload that owns its pods itself, without ReplicaSets.
@@ -52,8 +71,6 @@ type Ordered interface {
 	// HasLeftRevision reports whether it would create no pod of this one's revision any more.
 	HasLeftRevision(pod *corev1.Pod) bool
 	HasOutdatedPods() bool
-	// Recreates reports whether it deletes all outdated pods before it creates any.
-	Recreates() bool
 	// DeletesUnreadyPods reports whether its rolling update deletes an outdated pod out of turn if that is not Ready.
 	DeletesUnreadyPods() bool
 	// UndoesRollout reports whether its newest template is the one from before a rollout that was not complete.
@@ -133,13 +150,51 @@ func DeletesBeforeCreating(object client.Object) bool {
 	return is && w.Order() == DeletesBefore
 }
 
-// DeletesAllFirst reports whether the rollouts of a workload create no pod until all old ones have gone.
+// DeletesAllFirst is [Rolling.Recreates], or false.
 func DeletesAllFirst(object client.Object) bool {
-	if d, isDeployment := object.(*appsv1.Deployment); isDeployment {
-		return Recreates(d)
-	}
-	w, is := As[Ordered](object)
+	w, is := As[Rolling](object)
 	return is && w.Recreates()
+}
+
+// HoldsEndTogether reports whether a workload starts no new pod while an old one is kept.
+func HoldsEndTogether(object client.Object) bool {
+	_, isReplicated := As[Replicated](object)
+	return isReplicated || DeletesAllFirst(object)
+}
+
+// OverlapsPods reports whether a workload creates a replacement while the old pod still exits.
+func OverlapsPods(object client.Object) bool {
+	w, is := As[Replicated](object)
+	return is && !w.Recreates()
+}
+
+// UndoNeedsRevision reports whether `kubectl rollout undo` may skip the running revision while the rollout of a workload is held. It
+// takes the ReplicaSet with the second highest revision, and a Recreate Deployment has none for its new template until all old pods have gone.
+func UndoNeedsRevision(object client.Object) bool {
+	w, is := As[Replicated](object)
+	return is && w.Recreates()
+}
+
+// AsRolledOut is [Replicated.AsRolledOut], or the object itself.
+func AsRolledOut(object client.Object, sets []*SetRevision) client.Object {
+	if w, is := As[Replicated](object); is {
+		return w.AsRolledOut(sets)
+	}
+	return object
+}
+
+// NextRevision returns the revision label of a workload's next pods, or a value that no pod has if that is not known yet.
+func NextRevision(object client.Object, sets []*SetRevision) string {
+	var revision string
+	if w, is := As[Ordered](object); is && w.Counts().Observed {
+		revision = w.NewestRevision()
+	}
+	for _, set := range sets {
+		if w, is := As[Replicated](object); is && set.Template != nil && w.HasTemplate(set.Template) {
+			revision = set.Template.Labels[KindOf(KindName(object)).HashLabel]
+		}
+	}
+	return cmp.Or(revision, "next")
 }
 
 // UpdatesOnDelete reports whether a person or an operator deletes the pods of a workload to update them.

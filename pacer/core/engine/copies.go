@@ -19,12 +19,12 @@ const CopiesLast = 24 * time.Hour
 // units come back sooner, a sixth of the window is enough.
 const QuietFor = 10 * time.Minute
 
-// copyPurpose decides how much of a quota copies may take; see [spareAccount.kept].
-type copyPurpose int
+// prePullPurpose says why an image is pulled onto further nodes, which decides how much quota that may use; see [spareAccount.kept].
+type prePullPurpose int
 
 const (
 	// forMinNodes spreads a packed workload that runs on fewer nodes than its policy asks for.
-	forMinNodes copyPurpose = iota
+	forMinNodes prePullPurpose = iota
 	// forSoundSpread spreads any other packed workload.
 	forSoundSpread
 	// forNodeLoss is only a precaution.
@@ -40,7 +40,7 @@ type wish struct {
 	copies      Copies // on how many nodes they are
 	least, more int    // on how many more they are of use, and wanted
 	costs       []Cost // for each node
-	purpose     copyPurpose
+	purpose     prePullPurpose
 	waiting     int // how many pods would wait without them if a node were lost
 }
 
@@ -66,7 +66,7 @@ func (d *distribution) wishForSpare() wish {
 }
 
 // purposeOfCopies returns why a packed workload needs its images on more nodes.
-func (d *distribution) purposeOfCopies() copyPurpose {
+func (d *distribution) purposeOfCopies() prePullPurpose {
 	if len(d.used) < d.group.Follow.MinNodes {
 		return forMinNodes
 	}
@@ -141,7 +141,7 @@ func (s spareUnits) priceRollout(snap *snapshot) {
 }
 
 // hasAny reports whether some account has a unit for a copy. In a shortage, it saves a look at the prices of each workload.
-func (s spareUnits) hasAny(purpose copyPurpose) bool {
+func (s spareUnits) hasAny(purpose prePullPurpose) bool {
 	for id := range s {
 		if s.pulls(Cost{id, 1}, purpose) > 0 {
 			return true
@@ -151,7 +151,7 @@ func (s spareUnits) hasAny(purpose copyPurpose) bool {
 }
 
 // mayPay reports whether an account of a group has the units for a copy, or charges none. It saves the search for a node.
-func (s spareUnits) mayPay(snap *snapshot, g *group, purpose copyPurpose) bool {
+func (s spareUnits) mayPay(snap *snapshot, g *group, purpose prePullPurpose) bool {
 	return slices.ContainsFunc(snap.cluster.uses(g), func(u use) bool {
 		return slices.ContainsFunc(u.accounts, func(a *account) bool {
 			price := snap.prices.price(u.image, a)
@@ -181,7 +181,7 @@ func (s spareUnits) grant(wishes []wish) (copies []Copies) {
 }
 
 // pulls returns how often an account can spare a cost.
-func (s spareUnits) pulls(cost Cost, purpose copyPurpose) int {
+func (s spareUnits) pulls(cost Cost, purpose prePullPurpose) int {
 	a := s[cost.Account]
 	if a == nil {
 		return 0
@@ -200,7 +200,7 @@ func (s spareUnits) pulls(cost Cost, purpose copyPurpose) int {
 // always gets a tenth of the limit, or a large cluster would never reach it.
 //
 // Example: the limit is 100, and a rollout of all workloads costs 70. The three purposes may take 50, 30 and nothing.
-func (a *spareAccount) kept(purpose copyPurpose) core.Units {
+func (a *spareAccount) kept(purpose prePullPurpose) core.Units {
 	half := a.limit - a.limit/2
 	switch {
 	case purpose == forNodeLoss:

@@ -464,7 +464,7 @@ func TestCopiesLeaveTheQuotaOfTheNextRollout(t *testing.T) {
 		{limit: 10, rollout: 8, minNodes: 5}, // the other two pulls are too few to spare
 	} {
 		spare := spareUnits{hub: {free: tc.limit, limit: tc.limit, rollout: tc.rollout}}
-		for purpose, want := range map[copyPurpose]int{forMinNodes: tc.minNodes, forSoundSpread: tc.soundSpread, forNodeLoss: tc.nodeLoss} {
+		for purpose, want := range map[prePullPurpose]int{forMinNodes: tc.minNodes, forSoundSpread: tc.soundSpread, forNodeLoss: tc.nodeLoss} {
 			if got := max(0, spare.pulls(Cost{Account: hub, Units: 1}, purpose)); got != want {
 				t.Errorf("limit %d, rollout %d: purpose %d gets %d pulls, want %d", tc.limit, tc.rollout, purpose, got, want)
 			}

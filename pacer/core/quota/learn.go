@@ -86,7 +86,7 @@ func (l *Ledger) readLimit(obs Observation) {
 	l.testIdle(obs)
 	l.explainFall(obs)
 	l.checkIdentity(obs)
-	l.countOthers(obs)
+	l.estimateForeignUsage(obs)
 	if last == nil || last.Header.Remaining != obs.Header.Remaining || last.Header.Limit != obs.Header.Limit {
 		l.probes.changed = obs.SentAt
 	}
@@ -135,9 +135,9 @@ func (l *Ledger) explainFall(obs Observation) {
 	l.testHead(obs, fall, unexplained)
 }
 
-// countOthers splits the used quota into our part and that of other users. Example: the limit is 100, 70 remain, and
+// estimateForeignUsage splits the used quota into our part and that of other users. Example: the limit is 100, 70 remain, and
 // our log has 20 pulls in this window, so others used 10.
-func (l *Ledger) countOthers(obs Observation) {
+func (l *Ledger) estimateForeignUsage(obs Observation) {
 	gone := obs.Header.Limit - obs.Header.Remaining
 	others := gone - l.surelyCharged(obs.SentAt)
 	l.others.taken = max(0, others)

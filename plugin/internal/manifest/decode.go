@@ -134,14 +134,14 @@ func checkExponents(value any, field, parent string) error {
 	return nil
 }
 
-// locate finds the value that cannot be decoded. Errors of types such as Quantity name no field, so it decodes one branch of
+// locate finds the value that cannot be decoded. Errors of types such as Quantity name no field, so it decodes one nestedValue of
 // the object at a time and follows the one that fails.
 func locate(object map[string]any, goType reflect.Type, err error) fieldError {
 	try := func(pruned any) error {
 		text, _ := json.Marshal(pruned) // cannot fail: it was JSON
 		return strictjson.UnmarshalCaseSensitivePreserveInts(text, reflect.New(goType).Interface())
 	}
-	at := branch{value: object, within: func(value any) any { return value }}
+	at := nestedValue{value: object, within: func(value any) any { return value }}
 	for descended := true; descended; {
 		descended = false
 		empty, children := at.children()
@@ -158,26 +158,26 @@ func locate(object map[string]any, goType reflect.Type, err error) fieldError {
 	return fieldError{path: strings.TrimPrefix(at.path, "."), problem: explain(err, at.value), value: at.value, inValue: lacksPunctuation(err, at.value)}
 }
 
-// branch is a value inside of an object.
-type branch struct {
+// nestedValue is a field or an element inside of an object.
+type nestedValue struct {
 	path   string
 	value  any
 	within func(any) any // returns an object that has nothing but its argument, at the path
 }
 
-// children returns the branches in a mapping or a list, and an empty one of its kind.
-func (b branch) children() (empty any, all []branch) {
+// children returns the values in a mapping or a list, and an empty one of its kind.
+func (b nestedValue) children() (empty any, all []nestedValue) {
 	switch v := b.value.(type) {
 	case map[string]any:
 		for _, name := range slices.Sorted(maps.Keys(v)) {
 			within := func(value any) any { return b.within(map[string]any{name: value}) }
-			all = append(all, branch{path: b.path + "." + name, value: v[name], within: within})
+			all = append(all, nestedValue{path: b.path + "." + name, value: v[name], within: within})
 		}
 		return map[string]any{}, all
 	case []any:
 		within := func(value any) any { return b.within([]any{value}) }
 		for i, item := range v {
-			all = append(all, branch{path: fmt.Sprintf("%s[%d]", b.path, i), value: item, within: within})
+			all = append(all, nestedValue{path: fmt.Sprintf("%s[%d]", b.path, i), value: item, within: within})
 		}
 	}
 	return []any{}, all

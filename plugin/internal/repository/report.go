@@ -8,7 +8,7 @@ import (
 	"github.com/pullpace/pace/plugin/internal/manifest"
 )
 
-// report gives the Reader what was rendered, and an entry for each file that it does not get.
+// report passes the rendered objects to the manifest Reader, and records for every other file why it was left out.
 func (r *repository) report(g *rendering, c *choice) {
 	handed := map[string]bool{}
 	for _, d := range g.deployers {

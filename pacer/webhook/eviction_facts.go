@@ -3,138 +3,140 @@ package webhook
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"slices"
-	"strings"
 	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	policyv1 "k8s.io/api/policy/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
-	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
 	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/pullfirst"
+	"github.com/pullpace/pace/internal/pullfirst/admit"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/wording"
 )
 
 // chosenWithin is how long an eviction waits for the controller to choose a node that has the images, so that it need not be denied.
 // Together with a probe, that stays below the 5 s that the API server waits.
 const chosenWithin = 1500 * time.Millisecond
 
-// evicted is a Ready or kept pod that somebody evicts.
+// noteDrainWithin leaves enough time to answer after a write that the answer does not depend on.
+const noteDrainWithin = 3 * time.Second
+
+// evicted is a pod that somebody evicts.
 type evicted struct {
 	pod       *corev1.Pod
 	namespace *corev1.Namespace
-	node      *corev1.Node
 	workload  client.Object
 	terms     ruleset.DrainTerms
+	// failing has the pods that are kept because the rollout of its workload fails.
+	failing []failingPod
+	node    *corev1.Node
+	clock   *drainClock // nil: the node is not drained
 }
 
-// eviction holds the evictions of operators, of failing rollouts and of drains. Nothing here depends on the eviction taking place, because a
-// PodDisruptionBudget may still refuse it.
-func (w *Webhook) eviction(ctx context.Context, req admission.Request) admission.Response {
-	if w.Writer == nil || w.Ready(nil) != nil || w.own(req) || byTerminationHandler(req) || isDryRun(req) {
-		return admission.Allowed("")
+// fillDrainFacts does one of the actions that fill in [admit.Drain].
+func (w *Webhook) fillDrainFacts(ctx context.Context, r *review, verdict admit.Verdict) {
+	if verdict.Action == admit.ReadEvictedPod {
+		r.readAt = time.Now()
 	}
-	mayHold := w.mayHoldDeletions()
-	if mayHold {
-		if response := w.evictionByOperator(ctx, req); !response.Allowed {
-			return response
-		}
-	}
-	rules := w.rules.Load()
-	holdsDrains := mayHold && rules.HoldsDrains()
-	if !holdsDrains && !w.failing.isIn(req.Namespace) {
-		return admission.Allowed("")
-	}
-	ctx, cancel := context.WithTimeout(ctx, neededWithin)
+	ctx, cancel := context.WithDeadline(ctx, r.readAt.Add(neededWithin))
 	defer cancel()
-	e, serves := w.evictedBy(ctx, req)
-	if !serves {
-		return admission.Allowed("")
+	f := &r.facts.Drain
+	e := &r.evicted
+	switch verdict.Action {
+	case admit.ReadEvictedPod:
+		w.readEvictedPod(ctx, r)
+	case admit.ReadNode:
+		e.node = w.nodeThatMayWait(ctx, e.pod)
+		f.MayWait = e.node != nil
+		f.Drained = f.MayWait && inspect.Drains(e.node, e.pod)
+	case admit.JoinDrain:
+		e.clock = w.joinDrain(ctx, e.node, e.pod)
+		f.Since = e.clock.since()
+		f.NotedSince = e.notedDrain().Since
+	case admit.AssessMove:
+		f.Risk, f.Warm = w.assessEviction(ctx, r.rules, e)
+	case admit.MarkEvictedPod:
+		mark := v1alpha1.DeletionMark{Revision: v1alpha1.DrainRevision, Since: verdict.Since, State: v1alpha1.DeletionQueued, Risk: string(f.Risk)}
+		f.Write, _ = w.markPod(ctx, e.pod, mark, verdict.Until)
+	case admit.AwaitMove:
+		f.Released = w.awaitRelease(ctx, e.pod)
 	}
-	if response, decided := w.evictionInFailingRollout(ctx, rules, e); decided {
-		return response
-	}
-	if holdsDrains {
-		return w.evictionInDrain(ctx, rules, e)
-	}
-	return admission.Allowed("")
 }
 
-// evictionInDrain denies the eviction of a running pod until another node has its images. It marks the pod as [Webhook.deletion] does.
-func (w *Webhook) evictionInDrain(ctx context.Context, rules *ruleset.Rules, e evicted) admission.Response {
-	var holds bool
-	if e.terms, holds = rules.DrainTermsOf(e.pod, e.namespace, e.workload.GetAnnotations()); !holds {
-		return admission.Allowed("")
+func (w *Webhook) readEvictedPod(ctx context.Context, r *review) {
+	f := &r.facts.Drain
+	e := &r.evicted
+	e.pod, _ = w.readPod(ctx, client.ObjectKey{Namespace: r.request.Namespace, Name: r.request.Name})
+	if f.Pod = w.describePod(e.pod); !f.Pod.Serves {
+		return
 	}
-	if e.node = w.nodeThatMayWait(ctx, e.pod); e.node == nil || !inspect.Drains(e.node, e.pod) {
-		return admission.Allowed("")
-	}
-	clock := w.joinDrain(ctx, e.node, e.pod)
-	since := clock.since()
-	mark, marked := gate.DeletionOf(e.pod)
-	if mark.Drains() && mark.Since.Before(since) {
-		since = mark.Since
-	}
-	until := since.Add(e.terms.MaxHold)
-	// The release of a rollout does not count, because its images may be on the node that is drained.
-	if !clock.now.Before(until) || mark.Drains() && mark.State == v1alpha1.DeletionReleased {
-		return admission.Allowed("")
-	}
-	warm := false
-	if !marked || !gate.Kept(e.pod) { // a pod that is kept for a rollout keeps that mark
-		var risk pullfirst.Risk
-		if risk, warm = w.riskOfEviction(ctx, rules, e); risk == "" {
-			return admission.Allowed("")
-		}
-		mark = v1alpha1.DeletionMark{Revision: v1alpha1.DrainRevision, Since: since, State: v1alpha1.DeletionQueued, Risk: string(risk)}
-		if err := w.keep(ctx, e.pod, mark, until); err != nil {
-			log.FromContext(ctx).Error(err, "pod not marked, eviction admitted", "pod", client.ObjectKeyFromObject(e.pod).String())
-			return admission.Allowed("")
-		}
-	}
-	if warm && w.isReleasedSoon(ctx, e.pod) {
-		return admission.Allowed("")
-	}
-	w.noteDenial(ctx, clock, e.pod)
-	w.DeletionJudged(v1alpha1.Enforce, string(pullfirst.KnownRisk(mark.Risk)))
-	_, why, _ := strings.Cut(e.pod.Annotations[v1alpha1.AnnotationHoldReason], ": ")
-	return denied(wording.DeniedEviction(e.node.Name, why, mark.State == v1alpha1.DeletionFailing, until))
-}
-
-// isDryRun also looks into the Eviction, because that is where kubectl drain --dry-run=server says so.
-func isDryRun(req admission.Request) bool {
-	var eviction policyv1.Eviction
-	if err := json.Unmarshal(req.Object.Raw, &eviction); err != nil {
-		return true // in doubt, nothing is written
-	}
-	return req.DryRun != nil && *req.DryRun || eviction.DeleteOptions != nil && len(eviction.DeleteOptions.DryRun) > 0
-}
-
-// byTerminationHandler reports whether the caller drains machines that are about to stop. By default, that of AWS sets no taint.
-func byTerminationHandler(req admission.Request) bool {
-	return strings.HasSuffix(req.UserInfo.Username, "termination-handler")
-}
-
-// evictedBy returns the pod of an eviction, without its node and its terms. It returns false if the pod does not serve.
-func (w *Webhook) evictedBy(ctx context.Context, req admission.Request) (evicted, bool) {
-	pod, _ := w.readPod(ctx, client.ObjectKey{Namespace: req.Namespace, Name: req.Name})
-	e := evicted{pod: pod, namespace: w.namespace(ctx, req.Namespace)}
-	if pod == nil || !inspect.Serves(pod) {
-		return e, false
-	}
+	e.namespace = w.namespace(ctx, e.pod.Namespace)
 	e.workload = w.workloadOf(ctx, e.pod)
-	return e, true
+	e.failing = w.marked.listFailing(workload.OwnerOf(e.pod))
+	e.terms, f.Held = r.rules.DrainTermsOf(e.pod, e.namespace, e.workload.GetAnnotations())
+	f.Moves = workload.Moves(e.pod)
+	f.MaxHold = e.terms.MaxHold
+	if maxHold, holds := r.rules.FailingTermsOf(e.pod, e.namespace, e.workload.GetAnnotations()); holds && len(e.failing) > 0 {
+		f.WouldNotReturn = w.wouldNotReturn(ctx, e)
+		f.MaxHold = maxHold
+	}
+}
+
+// wouldNotReturn reports whether the replacement of a pod would have the template of its workload's failing rollout.
+func (w *Webhook) wouldNotReturn(ctx context.Context, e *evicted) bool {
+	if mark, marked := gate.DeletionOf(e.pod); marked && !mark.Drains() {
+		return gate.Kept(e.pod) // otherwise its own node has pulled, or a person has released it
+	}
+	var set *appsv1.ReplicaSet
+	if owner := metav1.GetControllerOf(e.pod); owner != nil && owner.Kind == "ReplicaSet" {
+		set = find[appsv1.ReplicaSet](ctx, w, client.ObjectKey{Namespace: e.pod.Namespace, Name: owner.Name}, owner.UID)
+	}
+	return workload.ReturnsFromNewestTemplate(e.workload, set, e.pod)
+}
+
+// notedDrain returns the drain of the pod's node as the marks of its failing rollout have it, or zero. A mark has its drain for as long
+// as the node stays closed, even if the drainer gave up long ago.
+func (e *evicted) notedDrain() v1alpha1.WaitingDrain {
+	for _, p := range e.failing {
+		if p.drain.Node == e.node.Name && e.clock.now.Sub(p.drain.Until) < drainGivenUpAfter {
+			return p.drain
+		}
+	}
+	return v1alpha1.WaitingDrain{}
+}
+
+// noteDrainInMark writes a drain into the mark of a failing pod, so that the controller can warn of it.
+func (w *Webhook) noteDrainInMark(ctx context.Context, e *evicted, drain v1alpha1.WaitingDrain) {
+	free := slices.IndexFunc(e.failing, func(p failingPod) bool { return !e.clock.now.Before(p.drain.Until) })
+	if free < 0 || e.notedDrain().Node != "" {
+		return
+	}
+	key := client.ObjectKey{Namespace: e.pod.Namespace, Name: e.failing[free].name}
+	ctx, cancel := context.WithTimeout(ctx, noteDrainWithin)
+	defer cancel()
+	var pod corev1.Pod
+	if !tryGet(ctx, cmp.Or(w.Live, w.Client), key, &pod) {
+		return
+	}
+	mark, fails := failsInRollout(&pod)
+	if !fails {
+		return
+	}
+	mark.Drain = drain
+	next := pod.DeepCopy()
+	next.Annotations[v1alpha1.AnnotationDeletion] = mark.String()
+	if err := w.marks().Write(ctx, &pod, next, client.MergeFromWithOptimisticLock{}); err != nil { // the next eviction tries again
+		log.FromContext(ctx).Error(err, "drain not noted", "pod", key.String())
+	}
 }
 
 // nodeThatMayWait returns the node of a pod, or nil if no eviction from it is held.
@@ -188,8 +190,8 @@ func (w *Webhook) mayBeInterrupted(ctx context.Context, node *corev1.Node) bool 
 	})
 }
 
-// riskOfEviction returns why the replacement of a pod needs a node that has its images, or nothing. warm says that one has them.
-func (w *Webhook) riskOfEviction(ctx context.Context, rules *ruleset.Rules, e evicted) (risk pullfirst.Risk, warm bool) {
+// assessEviction returns why the replacement of a pod needs a node that has its images, or nothing. warm says that one has them.
+func (w *Webhook) assessEviction(ctx context.Context, rules *ruleset.Rules, e *evicted) (risk pullfirst.Risk, warm bool) {
 	spec := inspect.MovedSpec(e.pod)
 	if workload.ReturnsUpdated(e.workload, e.pod) {
 		spec = cmp.Or(w.admitted(ctx, e.workload, e.pod).spec, &ruleset.DryRunPod(e.workload, e.pod).Spec)
@@ -220,8 +222,8 @@ func (w *Webhook) riskOfEviction(ctx context.Context, rules *ruleset.Rules, e ev
 	return facts.Judge(), warm
 }
 
-// isReleasedSoon waits until the controller has chosen a node for a pod that was just marked, and reports whether the hold is over.
-func (w *Webhook) isReleasedSoon(ctx context.Context, pod *corev1.Pod) bool {
+// awaitRelease waits until the controller has chosen a node for a pod that was just marked, and reports whether the hold is over.
+func (w *Webhook) awaitRelease(ctx context.Context, pod *corev1.Pod) bool {
 	var mark v1alpha1.DeletionMark
 	err := wait.PollUntilContextTimeout(ctx, 50*time.Millisecond, chosenWithin, true, func(ctx context.Context) (bool, error) {
 		var cached corev1.Pod

@@ -198,7 +198,7 @@ func (w *Webhook) judge(ctx context.Context, pod *corev1.Pod, ns *corev1.Namespa
 
 // caseOf returns what is known of a new pod.
 func (w *Webhook) caseOf(ctx context.Context, pod *corev1.Pod, ns *corev1.Namespace) ruleset.Case {
-	c := ruleset.Case{Pod: pod, Namespace: ns, Gated: w.held.in(pod.Namespace), Hopeless: map[string]bool{}}
+	c := ruleset.Case{Pod: pod, Namespace: ns, Gated: w.gated.in(pod.Namespace), Hopeless: map[string]bool{}}
 	c.Deployment = w.deploymentOf(ctx, pod)
 	var budgets v1alpha1.PullBudgetList
 	if tryList(ctx, w.Client, &budgets, client.UnsafeDisableDeepCopy) {

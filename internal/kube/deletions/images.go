@@ -1,4 +1,4 @@
-package tracking
+package deletions
 
 import (
 	"slices"
@@ -12,36 +12,34 @@ import (
 // workloadImages tells which nodes have the images of a workload. A node lists an image only some seconds after its pull, and only its
 // largest ones, so the workload's running pods count too.
 type workloadImages struct {
-	nodes   *nodeState
+	cluster Cluster
 	running inspect.Index[core.NodeID, core.Image, bool]
 }
 
 // workloadImagesOf returns where the images of a pod's workload are.
-func workloadImagesOf(kept *trackedPod, nodes *nodeState, groups *groupState) workloadImages {
-	images := workloadImages{nodes: nodes, running: inspect.Index[core.NodeID, core.Image, bool]{}}
-	add := func(p *trackedPod) {
-		if p.announced.Phase != engine.PodPulled {
+func (t *Tracker) workloadImagesOf(kept Pod) workloadImages {
+	images := workloadImages{cluster: t.cluster, running: inspect.Index[core.NodeID, core.Image, bool]{}}
+	add := func(p Pod) {
+		if p.Announced().Phase != engine.PodPulled {
 			return
 		}
-		for _, use := range groups.byID[p.group].announced.Images {
-			images.running.Note(p.announced.Node, use.Image, true, true)
+		for _, use := range t.cluster.ImagesOf(p.Announced().Group) {
+			images.running.Note(p.Announced().Node, use.Image, true, true)
 		}
 	}
-	if workload.IsPerNode(kept.owner()) { // its thousands of siblings are on other nodes
+	if workload.IsPerNode(kept.Owner()) { // its thousands of siblings are on other nodes
 		add(kept)
 		return images
 	}
-	for _, g := range groups.byOwner[kept.owner()] {
-		for _, p := range g.pods {
-			add(p)
-		}
+	for p := range t.cluster.PodsOf(kept.Owner()) {
+		add(p)
 	}
 	return images
 }
 
 func (i workloadImages) has(id core.NodeID, image core.Image) bool {
-	n := i.nodes.byID[id]
-	return n != nil && (i.running[id][image] || slices.Contains(n.announced.Images, image))
+	n := i.cluster.Node(id)
+	return n != nil && (i.running[id][image] || slices.Contains(n.Announced().Images, image))
 }
 
 func (i workloadImages) hasAll(id core.NodeID, pulls []inspect.Pull) bool {

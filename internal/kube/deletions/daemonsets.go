@@ -1,4 +1,4 @@
-package tracking
+package deletions
 
 import (
 	"cmp"
@@ -16,84 +16,76 @@ import (
 	"github.com/pullpace/pace/pacer/core/quota"
 )
 
-// daemonTracker does what only the held rollouts of DaemonSets need, mostly because their controller picks the pods to delete at random.
-type daemonTracker struct {
-	nodes     *nodeState
-	pods      *podState
-	groups    *groupState
-	workloads *workloadState
-	policies  *policyState
-	deletions *deletionState
-}
+// The held rollouts of DaemonSets need further steps, mostly because their controller picks the pods to delete at random.
 
 // wakeEvery is how often a DaemonSet's controller is woken while it could delete a released pod. It backs off when it picks one that is held.
 const wakeEvery = 2 * time.Second
 
-// noteAwaited updates since when the new pods of a DaemonSet may be waiting for the kept ones.
-func (t *daemonTracker) noteAwaited(now time.Time, key heldKey) {
-	set, isPerNode := workload.As[workload.PerNode](t.workloads.knownWorkload(key.Owner).object())
+// updateAwaitedSince updates since when the new pods of a DaemonSet may be waiting for the kept ones.
+func (t *Tracker) updateAwaitedSince(now time.Time, key heldKey) {
+	set, isPerNode := workload.As[workload.PerNode](t.cluster.Workload(key.Owner).Object)
 	if !isPerNode {
 		return
 	}
-	marked := t.deletions.marked[key]
+	marked := t.marked[key]
 	count := pullfirst.Daemons{Old: countFunc(marked, func(p *markedPod) bool { return !p.terminating }), Ready: int(set.Counts().Ready)}
 	if count.Old > 0 {
-		for id := range t.groups.runningPods(key.Owner) {
+		for id := range t.runningPods(key.Owner) {
 			if marked[id] == nil {
 				count.New++
 			}
 		}
 	}
-	rollout := t.deletions.rollouts[key]
+	rollout := t.rollouts[key]
 	rollout.awaitedSince = cmp.Or(rollout.awaitedSince, now)
 	if !count.MayAwaitOldPods() {
 		rollout.awaitedSince = time.Time{}
 	}
 }
 
-// advance follows the transition of the holds.
-func (t *daemonTracker) advance(now time.Time, key heldKey, out *Deletions) {
-	object := t.workloads.knownWorkload(key.Owner).object()
+// advanceDaemonSet follows the transition of the holds.
+func (t *Tracker) advanceDaemonSet(now time.Time, key heldKey, out *Result) {
+	object := t.cluster.Workload(key.Owner).Object
 	set, isPerNode := workload.As[workload.PerNode](object)
 	if !isPerNode {
 		return
 	}
 	if workload.WakingOf(key.Kind) == workload.ByRepeatedMarks && set.MayDeleteAnother() { // otherwise its next Ready pod wakes it
-		t.wake(now, key, out)
+		t.wakeDaemonSet(now, key, out)
 	}
-	for id, d := range inOrder(t.deletions.rollouts[key].deletions) {
-		if kept := t.pods.byID[id]; kept != nil && d.needsPolicy() {
-			t.markOutdated(now, object, kept.object(), out)
+	for id, d := range inspect.InOrder(t.rollouts[key].deletions) {
+		if kept := t.cluster.Pod(id); kept != nil && d.needsPolicy() {
+			t.markOutdatedDaemonPods(now, object, kept.Object(), out)
 			return
 		}
 	}
 }
 
-// markOutdated marks all outdated pods if the replacement of one fails. Only a marked pod is kept if it is not Ready, or while the
+// markOutdatedDaemonPods marks all outdated pods if the replacement of one fails. Only a marked pod is kept if it is not Ready, or while the
 // webhook is down.
-func (t *daemonTracker) markOutdated(now time.Time, set client.Object, failing *corev1.Pod, out *Deletions) {
-	next, _ := t.policies.rules.NextPod(set, t.pods.namespace(set.GetNamespace()).object, failing)
+func (t *Tracker) markOutdatedDaemonPods(now time.Time, set client.Object, failing *corev1.Pod, out *Result) {
+	next, _ := t.cluster.Rules().NextPod(set, t.cluster.Namespace(set.GetNamespace()), failing)
 	mark := v1alpha1.DeletionMark{Revision: next.Revision, Since: now.UTC().Truncate(time.Second), State: v1alpha1.DeletionQueued, Risk: string(pullfirst.OthersHeld)}
 	// After a rollback, IsUpdated is false for pods that have had the template all along.
-	rollsBack := t.workloads.knownWorkload(next.Owner).rollsBack()
+	rollsBack := t.cluster.RollsBack(next.Owner)
 	perNode, _ := workload.As[workload.PerNode](set)
-	for id, p := range inOrder(t.groups.runningPods(next.Owner)) {
-		if _, hasMark := t.deletions.keyOf[id]; hasMark {
+	for id, p := range inspect.InOrder(t.runningPods(next.Owner)) {
+		if _, hasMark := t.keyOf[id]; hasMark {
 			continue
 		}
-		pod := p.object()
+		pod := p.Object()
 		isOutdated := workload.RevisionOf(pod) == workload.RevisionOf(failing) || !rollsBack && !perNode.IsUpdated(pod)
-		if node := t.nodes.byID[p.announced.Node]; node != nil && isOutdated && inspect.FitsNode(next.Spec, node.object) {
+		if node := t.cluster.Node(p.Announced().Node); node != nil && isOutdated && inspect.FitsNode(next.Spec, node.Object()) {
 			out.Marks = append(out.Marks, MarkChange{Pod: pod, Mark: mark, Until: mark.Since.Add(next.MaxHold), ByPolicy: true})
 		}
 	}
 }
 
-// wake touches a released pod.
-func (t *daemonTracker) wake(now time.Time, key heldKey, out *Deletions) {
-	rollout := t.deletions.rollouts[key]
+// wakeDaemonSet touches a released pod.
+func (t *Tracker) wakeDaemonSet(now time.Time, key heldKey, out *Result) {
+	rollout := t.rollouts[key]
 	for _, id := range slices.Sorted(maps.Keys(rollout.deletions)) {
-		p := t.deletions.marked[key][id]
+		p := t.marked[key][id]
 		if p == nil || p.terminating || p.mark.State != v1alpha1.DeletionReleased {
 			continue
 		}

@@ -1,9 +1,10 @@
-package tracking
+package deletions
 
 import (
 	"slices"
 	"time"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
@@ -11,21 +12,21 @@ import (
 )
 
 // listMarks lists the pods of a workload whose marks are out of date, and its failure if it has one.
-func (s *deletionState) listMarks(now time.Time, key heldKey, out *Deletions) {
-	rollout := s.rollouts[key]
-	marked := s.marked[key]
+func (t *Tracker) listMarks(now time.Time, key heldKey, out *Result) {
+	rollout := t.rollouts[key]
+	marked := t.marked[key]
 	var failure FailingReplacement
 	failing := rollout.firstFailing()
 	if failing != nil {
 		failure = failing.failing(key.Owner)
 		out.addFailing(failure)
 	}
-	for _, p := range inOrder(marked) {
+	for _, p := range inspect.InOrder(marked) {
 		if p.lingers() {
 			out.Marks = append(out.Marks, MarkChange{Pod: p.ref.Unpack()})
 		}
 	}
-	for id, d := range inOrder(rollout.deletions) {
+	for id, d := range inspect.InOrder(rollout.deletions) {
 		p := marked[id]
 		if p == nil || p.terminating {
 			continue
@@ -41,7 +42,7 @@ func (s *deletionState) listMarks(now time.Time, key heldKey, out *Deletions) {
 			out.Marks = append(out.Marks, MarkChange{Pod: p.ref.Unpack()})
 			continue
 		}
-		next.HasGatedReplacement = d.hold.PreparedNode() && !key.drain && key.Kind == workload.DeploymentKind && len(s.gated[key.Owner]) > 0
+		next.HasGatedReplacement = d.hold.PreparedNode() && !key.drain && workload.Is[workload.Replicated](key.Kind) && len(t.gated[key.Owner]) > 0
 		if d.fails() {
 			next.Failure = d.failing(key.Owner)
 		}
@@ -63,9 +64,9 @@ func (s *deletionState) listMarks(now time.Time, key heldKey, out *Deletions) {
 }
 
 // addFailing lists a failure, unless one is listed for the same workload and drain.
-func (d *Deletions) addFailing(failure FailingReplacement) {
-	if !slices.ContainsFunc(d.Failing, failure.IsAbout) {
-		d.Failing = append(d.Failing, failure)
+func (r *Result) addFailing(failure FailingReplacement) {
+	if !slices.ContainsFunc(r.Failing, failure.IsAbout) {
+		r.Failing = append(r.Failing, failure)
 	}
 }
 

@@ -1,4 +1,4 @@
-package tracking
+package deletions
 
 import (
 	"cmp"
@@ -13,26 +13,15 @@ import (
 	"github.com/pullpace/pace/pacer/core/quota"
 )
 
-// holdTracker does what held deletions and held evictions have in common. It collects the facts of each hold, lets
-// [pullfirst.Rollout.Next] decide, and lists the marks that follow from that.
-type holdTracker struct {
-	pods      *podState
-	workloads *workloadState
-	deletions *deletionState
-	previews  *previewTracker
-	targets   *targetTracker
-	prePulls  *prePullTracker
-	siblings  *siblingTracker
-	outdated  *outdatedTracker
-}
+// Held deletions and held evictions share the steps in this file.
 
-// holdOf returns the hold of a marked pod, and notes if somebody else has ended it.
-func (t *holdTracker) holdOf(key heldKey, id core.PodID) *heldDeletion {
-	rollout := t.deletions.rollouts[key]
-	p := t.deletions.marked[key][id]
+// ensureHold returns the hold of a marked pod, and notes if somebody else has ended it.
+func (t *Tracker) ensureHold(key heldKey, id core.PodID) *heldDeletion {
+	rollout := t.rollouts[key]
+	p := t.marked[key][id]
 	d := rollout.deletions[id]
 	if d == nil || !d.hold.Terms.Since.Equal(p.mark.Since) { // the mark was removed, and the webhook has made a new one
-		t.forget(rollout, id)
+		t.forgetHold(rollout, id)
 		d = newHeldDeletion(p)
 		rollout.deletions[id] = d
 	}
@@ -41,27 +30,27 @@ func (t *holdTracker) holdOf(key heldKey, id core.PodID) *heldDeletion {
 	switch {
 	case isReleased && !d.heldAgain:
 		d.hold.Facts.EndedAs = cmp.Or(core.Reason(p.mark.Reason), core.Budget)
-	case rollout.overridden, ordersNow(p.override, p.mark.Since), ordersNow(t.workloads.knownWorkload(key.Owner).override, p.mark.Since):
+	case rollout.overridden, ordersNow(p.override, p.mark.Since), ordersNow(t.cluster.Workload(key.Owner).Override, p.mark.Since):
 		d.hold.Facts.EndedAs = core.Override
 	}
 	return d
 }
 
-// prepare sees to it that a node which can take the replacement has its images, or pulls them.
-func (t *holdTracker) prepare(now time.Time, key heldKey, d *heldDeletion, kept *trackedPod) {
-	t.prePulls.follow(t.deletions.rollouts[key], d, kept)
+// prepareNode sees to it that a node which can take the replacement has its images, or pulls them.
+func (t *Tracker) prepareNode(now time.Time, key heldKey, d *heldDeletion, kept Pod) {
+	t.syncPrePull(t.rollouts[key], d, kept)
 	d.hold.Facts.Rejected = d.replacement.rejection != "" && !key.drain
 	if !d.replacement.resolved {
 		return
 	}
-	next, movesOn := t.targets.alternativeFor(now, kept, d)
+	next, movesOn := t.alternativeFor(now, kept, d)
 	if !movesOn {
-		next = t.targets.targetFor(kept, d)
+		next = t.targetFor(kept, d)
 	}
 	// A guess does not overrule the pre-pull pod of an earlier leader.
 	isOutdated := d.pulls != d.replacement.pulls && !d.replacement.preview.Guessed
 	if next.node != d.target.node || isOutdated {
-		t.prePulls.reset(d)
+		t.resetPrePull(d)
 	}
 	d.target = next
 	d.pulls = d.replacement.pulls
@@ -69,21 +58,21 @@ func (t *holdTracker) prepare(now time.Time, key heldKey, d *heldDeletion, kept 
 	switch {
 	case next.node == "":
 		facts.PrePull = pullfirst.NoNode
-	case (facts.PrePull == pullfirst.Unresolved || key.drain) && t.targets.isWarm(kept, d):
-		t.prePulls.drop(d)
+	case (facts.PrePull == pullfirst.Unresolved || key.drain) && t.isWarm(kept, d):
+		t.cancelPrePull(d)
 		facts.PrePull = pullfirst.Succeeded
 	case movesOn:
-		t.prePulls.retry(now, d, kept, t.deletions.marked[key][kept.id].mark)
+		t.retryPrePull(now, d, kept, t.marked[key][kept.ID()].mark)
 	case facts.PrePull == pullfirst.Unresolved:
-		t.prePulls.queue(now, d, kept, t.deletions.marked[key][kept.id].mark)
+		t.queuePrePull(now, d, kept, t.marked[key][kept.ID()].mark)
 	}
 }
 
-// advance takes the holds of a workload to their next states. surplus is [pullfirst.Rollout.Surplus].
-func (t *holdTracker) advance(now time.Time, key heldKey, held []core.PodID, surplus int, out *Deletions) {
-	rollout := t.deletions.rollouts[key]
-	marked := t.deletions.marked[key]
-	rollout.together = !key.drain && (key.Kind == workload.DeploymentKind || workload.DeletesAllFirst(t.workloads.knownWorkload(key.Owner).set))
+// advanceHolds takes the holds of a workload to their next states. surplus is [pullfirst.Rollout.Surplus].
+func (t *Tracker) advanceHolds(now time.Time, key heldKey, held []core.PodID, surplus int, out *Result) {
+	rollout := t.rollouts[key]
+	marked := t.marked[key]
+	rollout.together = !key.drain && workload.HoldsEndTogether(t.cluster.Workload(key.Owner).Object)
 	rule := pullfirst.Rollout{
 		Together: rollout.together, Proven: rollout.proven, Stalled: rollout.stalled,
 		Surplus: surplus, AwaitedSince: rollout.awaitedSince,
@@ -91,46 +80,46 @@ func (t *holdTracker) advance(now time.Time, key heldKey, held []core.PodID, sur
 	for _, id := range held {
 		d := rollout.deletions[id]
 		if d.replacement != nil {
-			d.replacement.tellProbe(now, d)
+			d.replacement.applyProbe(now, d)
 		}
 		rule.Holds = append(rule.Holds, d.hold)
 		rollout.late = rollout.late || d.hold.IsLate(now)
 	}
 	if len(held) > 0 && !key.drain {
 		rule.Late = rollout.late
-		rule.Siblings = t.siblings.restarting(key.Owner, rule.Holds[0].Terms.Since)
+		rule.Siblings = t.listRestartingSiblings(key.Owner, rule.Holds[0].Terms.Since)
 	}
 	if rule.Together && len(held) > 0 {
-		rule.Unasked = t.outdated.unasked(key)
+		rule.Unasked = t.countUnaskedDeletions(key)
 	}
 	holds, recheckAt := rule.Next(now)
 	out.RecheckAt = quota.Earlier(out.RecheckAt, recheckAt)
 	for i, id := range held {
 		d := rollout.deletions[id]
 		d.hold = holds[i]
-		switch kept := t.pods.byID[id]; {
+		switch kept := t.cluster.Pod(id); {
 		case !d.isHeld():
-			t.noteRelease(now, rollout, d, kept)
+			t.recordRelease(now, rollout, d, kept)
 		case d.hold.State() == pullfirst.Retrying:
 			d.search = pullfirst.Search[core.NodeID]{} // the nodes that have failed may succeed now
-			t.prePulls.retry(now, d, kept, marked[id].mark)
+			t.retryPrePull(now, d, kept, marked[id].mark)
 		case d.hold.WantsProbe() && (d.replacement.resolved || d.hold.State() == pullfirst.Unproven):
-			t.previews.askRegistry(now, d.replacement, kept, func() []inspect.Pull { return t.targets.requested(kept, d) }, out)
+			t.requestProbe(now, d.replacement, kept, func() []inspect.Pull { return t.requestedImages(kept, d) }, out)
 		}
 	}
-	t.deletions.listMarks(now, key, out)
-	t.forgetDeleted(now, marked, rollout, out)
+	t.listMarks(now, key, out)
+	t.forgetDeletedPods(now, marked, rollout, out)
 }
 
-func (t *holdTracker) noteRelease(now time.Time, rollout *heldRollout, d *heldDeletion, kept *trackedPod) {
+func (t *Tracker) recordRelease(now time.Time, rollout *heldRollout, d *heldDeletion, kept Pod) {
 	rollout.releasedAt = now
 	rollout.stalled = rollout.stalled || d.hold.Reason() == pullfirst.NotStarted
 	rollout.proven = rollout.proven || d.hold.Reason() == core.Warm
 	if !d.hold.Reserves() {
-		t.prePulls.drop(d)
+		t.cancelPrePull(d)
 	}
-	if pod := kept.object(); d.hold.PreparedNode() && d.target.node != "" && !d.target.onlyProves && !workload.IsPerNode(kept.owner()) {
-		prepared := &preparedNode{node: d.target.node, predecessor: kept.id, name: pod.Name, revision: workload.RevisionOf(pod), requests: d.target.requests}
+	if pod := kept.Object(); d.hold.PreparedNode() && d.target.node != "" && !d.target.onlyProves && !workload.IsPerNode(kept.Owner()) {
+		prepared := &preparedNode{node: d.target.node, predecessor: kept.ID(), name: pod.Name, revision: workload.RevisionOf(pod), requests: d.target.requests}
 		rollout.prepared = append(rollout.prepared, prepared)
 	}
 }
@@ -144,20 +133,20 @@ func ordersNow(text string, since time.Time) bool {
 	return err == nil && order.Now && !order.At.Before(since.Truncate(time.Second))
 }
 
-// forgetDeleted drops the deletions whose pods have been deleted, or have lost their mark.
-func (t *holdTracker) forgetDeleted(now time.Time, marked map[core.PodID]*markedPod, rollout *heldRollout, out *Deletions) {
-	for id, d := range inOrder(rollout.deletions) {
+// forgetDeletedPods drops the deletions whose pods have been deleted, or have lost their mark.
+func (t *Tracker) forgetDeletedPods(now time.Time, marked map[core.PodID]*markedPod, rollout *heldRollout, out *Result) {
+	for id, d := range inspect.InOrder(rollout.deletions) {
 		p := marked[id]
 		switch {
 		case p != nil && !p.terminating:
 		case !d.hold.Reserves():
-			t.prePulls.drop(d)
+			t.cancelPrePull(d)
 			if p == nil || d.isHeld() {
 				delete(rollout.deletions, id)
 			}
 		case p != nil: // the unit stays reserved while the pod exits
 		case !d.goneAt.IsZero() && now.Sub(d.goneAt) >= pullfirst.ReplacedWithin:
-			t.prePulls.drop(d)
+			t.cancelPrePull(d)
 			delete(rollout.deletions, id)
 		default:
 			d.goneAt = cmp.Or(d.goneAt, now)
@@ -166,10 +155,10 @@ func (t *holdTracker) forgetDeleted(now time.Time, marked map[core.PodID]*marked
 	}
 }
 
-// forget drops a deletion whose pod stays, together with the node that was prepared for its replacement.
-func (t *holdTracker) forget(rollout *heldRollout, id core.PodID) {
+// forgetHold drops a deletion whose pod stays, together with the node that was prepared for its replacement.
+func (t *Tracker) forgetHold(rollout *heldRollout, id core.PodID) {
 	if d := rollout.deletions[id]; d != nil {
-		t.prePulls.drop(d)
+		t.cancelPrePull(d)
 		delete(rollout.deletions, id)
 	}
 	rollout.prepared = slices.DeleteFunc(rollout.prepared, func(n *preparedNode) bool { return n.predecessor == id })

@@ -35,7 +35,7 @@ func (t *Tracker) OtherHostnames(id core.GroupID, given []core.NodeID) (names []
 	if g == nil {
 		return nil, false
 	}
-	for node := range inOrder(t.pools.byID[g.announced.Pool].nodes) {
+	for node := range inspect.InOrder(t.pools.byID[g.announced.Pool].nodes) {
 		if !slices.Contains(given, node) {
 			names = append(names, t.Hostnames([]core.NodeID{node})...)
 		}
@@ -87,7 +87,7 @@ func (t *Tracker) Freed() []Freed {
 	var freed []Freed
 	for _, g := range t.groups.byID {
 		reason := core.Reason("") // the same for all pods of a group
-		for _, p := range g.held {
+		for _, p := range g.gated {
 			reason = cmp.Or(reason, t.policies.freeReason(p.object(), g.announced.Lane))
 			if reason == "" {
 				break
@@ -107,7 +107,7 @@ func (t *Tracker) HeldByPolicy() map[string]int {
 	held := map[string]int{}
 	for _, g := range t.groups.byID {
 		if policy := t.policies.groupPolicy(g); policy != nil {
-			held[policy.Name] += len(g.held)
+			held[policy.Name] += len(g.gated)
 		}
 	}
 	return held
@@ -222,7 +222,7 @@ func (t *Tracker) HeldPods(id core.GroupID) []*corev1.Pod {
 		return nil
 	}
 	var pods []*corev1.Pod
-	for _, p := range inOrder(g.held) {
+	for _, p := range inspect.InOrder(g.gated) {
 		if !p.releasing {
 			pods = append(pods, p.object())
 		}
@@ -235,7 +235,7 @@ func (t *Tracker) HeldPods(id core.GroupID) []*corev1.Pod {
 func (t *Tracker) FirstExpiry(id core.GroupID) time.Time {
 	var first time.Time
 	if g := t.groups.byID[id]; g != nil {
-		for _, p := range g.held {
+		for _, p := range g.gated {
 			first = quota.Earlier(first, p.announced.HoldUntil)
 		}
 	}

@@ -1,10 +1,11 @@
-package tracking
+package deletions
 
 import (
 	"time"
 
-	appsv1 "k8s.io/api/apps/v1"
-	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/kube/ruleset"
@@ -15,12 +16,14 @@ import (
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/feedback"
-	"github.com/pullpace/pace/pacer/gate"
 )
 
-// deletionState stores the pods that held deletions concern. All that a new leader needs is on these pods.
-type deletionState struct {
-	// marked are the pods with a deletion mark, by their workload.
+// Tracker follows all held deletions and evictions. It is not safe for concurrent use.
+type Tracker struct {
+	cluster Cluster
+	queue   Queue
+
+	// marked are the pods with a deletion mark, by their workload. The marks have all that a new leader needs.
 	marked inspect.Index[heldKey, core.PodID, *markedPod]
 	keyOf  map[core.PodID]heldKey // of the marked pods
 	// prePullPods are the pods that pull first, by the kept pod that owns them. Those that have finished are among them.
@@ -29,8 +32,19 @@ type deletionState struct {
 	// gated are the pods that have our gate and may be replacements.
 	gated      inspect.Index[workload.Owner, core.PodID, bool]
 	gatedOwner map[core.PodID]workload.Owner
+	// awaiting has the workloads whose gated pods may have been told to await their predecessors.
+	awaiting map[workload.Owner]bool
 
-	rollouts map[heldKey]*heldRollout
+	rollouts     map[heldKey]*heldRollout
+	previews     map[ruleset.ReplacementKey]*trackedReplacement
+	onDeleteSets map[workload.Owner]*onDeleteSet
+	waitingNodes map[core.NodeID]*waitingNode
+	wakes        map[workload.Owner]*wakeSchedule
+
+	// startedAt is the time of the first reconcile. An earlier leader may have released any deletion just before.
+	startedAt time.Time
+	// byParent is built at most once in a reconcile, and only if a workload with an owner is held.
+	byParent map[parent][]workload.Owner
 }
 
 // heldKey names the held deletions of a workload, or its held evictions. It may have both at once.
@@ -39,19 +53,21 @@ type heldKey struct {
 	drain bool
 }
 
-// keys returns the sorted keys of all held deletions, or of all held evictions. Each has a rollout from then on.
-func (s *deletionState) keys(drain bool) []heldKey {
-	for key := range s.marked {
-		keep(s.rollouts, key, heldRollout{deletions: map[core.PodID]*heldDeletion{}})
+// listKeys returns the sorted keys of all held deletions, or of all held evictions. Each has a rollout from then on.
+func (t *Tracker) listKeys(drain bool) []heldKey {
+	for key := range t.marked {
+		if t.rollouts[key] == nil {
+			t.rollouts[key] = &heldRollout{deletions: map[core.PodID]*heldDeletion{}}
+		}
 	}
 	owners := map[workload.Owner]bool{}
-	for key := range s.rollouts {
+	for key := range t.rollouts {
 		if key.drain == drain {
 			owners[key.Owner] = true
 		}
 	}
 	var keys []heldKey
-	for _, owner := range sortedOwners(owners) {
+	for _, owner := range workload.SortedOwners(owners) {
 		keys = append(keys, heldKey{Owner: owner, drain: drain})
 	}
 	return keys
@@ -81,7 +97,8 @@ func (p *markedPod) isSpared() bool {
 // one too, with the revision [v1alpha1.DrainRevision].
 type heldRollout struct {
 	revision  string
-	revisedAt time.Time // when the revision was first seen
+	digested  client.Object // the workload as it was when the revision was computed
+	revisedAt time.Time     // when the revision was first seen
 	deletions map[core.PodID]*heldDeletion
 	// prepared has the nodes that wait for a replacement, the oldest first.
 	prepared []*preparedNode
@@ -102,7 +119,7 @@ type heldRollout struct {
 
 // firstFailing returns a hold whose own replacement fails, or nil.
 func (r *heldRollout) firstFailing() *heldDeletion {
-	for _, d := range inOrder(r.deletions) {
+	for _, d := range inspect.InOrder(r.deletions) {
 		if d.fails() {
 			return d
 		}
@@ -115,7 +132,7 @@ type heldDeletion struct {
 	hold pullfirst.Hold
 	// replacement is what the API server and the registries say of the pod that follows. nil: not asked yet.
 	replacement *trackedReplacement
-	// pulls is the [PullIdentity] for which the node was chosen and the pre-pull was queued.
+	// pulls is the [ruleset.PullIdentity] for which the node was chosen and the pre-pull was queued.
 	pulls  string
 	target target
 	search pullfirst.Search[core.NodeID]
@@ -206,143 +223,94 @@ type preparedNode struct {
 	requests    engine.Spare
 }
 
-func newDeletionState() *deletionState {
-	return &deletionState{
-		marked:      inspect.Index[heldKey, core.PodID, *markedPod]{},
-		keyOf:       map[core.PodID]heldKey{},
-		prePullPods: inspect.Index[core.PodID, core.PodID, packed.Ref]{},
-		keptFor:     map[core.PodID]core.PodID{},
-		gated:       inspect.Index[workload.Owner, core.PodID, bool]{},
-		gatedOwner:  map[core.PodID]workload.Owner{},
-		rollouts:    map[heldKey]*heldRollout{},
-	}
-}
-
-// seePod takes in a pod.
-func (s *deletionState) seePod(ref packed.Ref) {
-	id := core.PodID(ref.Key())
-	s.forgetPod(id)
-	switch p := ref.Unpack(); {
-	case inspect.PullsFirst(p):
-		s.keptFor[id] = inspect.KeptPodOf(p)
-		s.prePullPods.Note(inspect.KeptPodOf(p), id, ref, true)
-	case p.Annotations[v1alpha1.AnnotationDeletion] != "":
-		marked := markedPodOf(ref, p)
-		s.keyOf[id] = heldKey{Owner: workload.OwnerOf(p), drain: marked.mark.Drains()}
-		s.marked.Note(s.keyOf[id], id, marked, true)
-	case gate.Gated(p):
-		if owner := workload.OwnerOf(p); ruleset.IsReplacedElsewhere(p) {
-			s.gatedOwner[id] = owner
-			s.gated.Note(owner, id, true, true)
-		}
-	}
-}
-
-func markedPodOf(ref packed.Ref, p *corev1.Pod) *markedPod {
-	mark, _ := gate.DeletionOf(p)
-	return &markedPod{
-		ref:         ref,
-		mark:        mark,
-		until:       gate.HoldUntil(p),
-		kept:        gate.Kept(p),
-		byPolicy:    gate.KeptByPolicy(p),
-		terminating: p.DeletionTimestamp != nil || inspect.Finished(p),
-		finished:    inspect.Finished(p),
-		override:    p.Annotations[v1alpha1.AnnotationOverride],
-	}
-}
-
-// forgetPod takes in the end of a pod.
-func (s *deletionState) forgetPod(id core.PodID) {
-	if key, known := s.keyOf[id]; known {
-		s.marked.Note(key, id, nil, false)
-		delete(s.keyOf, id)
-	}
-	if kept, known := s.keptFor[id]; known {
-		s.prePullPods.Note(kept, id, nil, false)
-		delete(s.keptFor, id)
-	}
-	if owner, known := s.gatedOwner[id]; known {
-		s.gated.Note(owner, id, false, false)
-		delete(s.gatedOwner, id)
-	}
-}
-
 // deletionOf returns the held deletion that a pod pulls for, or nil.
-func (s *deletionState) deletionOf(prePullPod *trackedPod) *heldDeletion {
-	if prePullPod == nil || prePullPod.pullsFor == nil {
+func (t *Tracker) deletionOf(prePullPod Pod) *heldDeletion {
+	if prePullPod == nil || prePullPod.PullsFor() == nil {
 		return nil
 	}
-	if rollout := s.rollouts[keyOfPrePull(prePullPod)]; rollout != nil {
-		return rollout.deletions[prePullPod.pullsFor.id]
+	if rollout := t.rollouts[keyOfPrePull(prePullPod)]; rollout != nil {
+		return rollout.deletions[prePullPod.PullsFor().ID()]
 	}
 	return nil
 }
 
-func keyOfPrePull(prePullPod *trackedPod) heldKey {
-	return heldKey{Owner: prePullPod.owner(), drain: workload.RevisionOf(prePullPod.object()) == v1alpha1.DrainRevision}
+func keyOfPrePull(prePullPod Pod) heldKey {
+	return heldKey{Owner: prePullPod.Owner(), drain: workload.RevisionOf(prePullPod.Object()) == v1alpha1.DrainRevision}
 }
 
-// Deletions is what the controller must do about held deletions, and what it reports of them.
-type Deletions struct {
-	// Marks are the pods whose marks are out of date.
-	Marks []MarkChange
-	// Spent are pre-pull pods that are not needed any more.
-	Spent []*corev1.Pod
-	// Waiting are the gated pods that wait for the pods which they replace.
-	Waiting []WaitingReplacement
-	// BackingOff are the ReplicaSets that must try again now to create their pods.
-	BackingOff []*appsv1.ReplicaSet
-	// Previews and Probes are the questions for the API server and the registries. They are repeated until they are answered.
-	Previews []ruleset.PreviewRequest
-	Probes   []ProbeRequest
-	// Failing has one failure for each rollout that waits for a node which cannot pull, sorted by workload, and one for each drain that waits.
-	Failing []FailingReplacement
-	// Held counts the deletions that stay held.
-	Held map[v1alpha1.DeletionState]int
-	// Rollouts has the workloads with held deletions, sorted.
-	Rollouts []workload.Owner
-	// RecheckAt is when something is due without an event. Zero: nothing is.
-	RecheckAt time.Time
+// trackedReplacement is the answers for one [ruleset.ReplacementKey].
+type trackedReplacement struct {
+	key    ruleset.ReplacementKey
+	wanted bool // by a hold in this reconcile
+	// searchedInVain has the zones of the kept pods that found no node in this reconcile. Their siblings need not search all nodes again.
+	searchedInVain []string
+
+	// preview is a guess until resolved is set.
+	preview    ruleset.Preview
+	resolved   bool
+	pulls      string // its PullIdentity
+	images     []inspect.Pull
+	previewDue time.Time
+	rejection  string // of the last dry run that got an answer; see [ruleset.Preview.Rejection]
+
+	probe    ProbeResult
+	probedAt time.Time
 }
 
-// WaitingReplacement is a gated pod that waits for an old one.
-type WaitingReplacement struct {
-	Pod  *corev1.Pod
-	Wait pullfirst.Wait
+// onDeleteSet is an OnDelete StatefulSet while it has outdated pods.
+type onDeleteSet struct {
+	object  client.Object
+	ordered workload.Ordered
+	// marked has the pods that have had a mark for the revision. If nobody deletes them, they do not pull again every hour.
+	marked map[core.PodID]bool
 }
 
-// MarkChange is the next mark of a pod.
-type MarkChange struct {
-	Pod *corev1.Pod
-	// Mark is zero if the pod is to have none, because its rollout is no longer held or no longer wanted.
-	Mark v1alpha1.DeletionMark
-	// Failure is the pull that keeps the deletion held, if the state is Failing.
-	Failure FailingReplacement
-	// Until is the deadline of the hold. Zero: the pod keeps the one that it has.
-	Until time.Time
-	// ByPolicy says that the API server itself is to deny the deletion; see [gate.KeepByPolicy].
-	ByPolicy bool
-	// HasGatedReplacement says that the mark releases a pod whose replacement exists, and starts only once an update has removed its gate.
-	HasGatedReplacement bool
+// waitingNode is a node whose drain waits for a pull.
+type waitingNode struct {
+	// since is when this process first saw that. The time in a mark would let the owner of one pod end the holds of all others.
+	since    time.Time
+	risk     pullfirst.Risk
+	unmarked []core.PodID
 }
 
-// FailingReplacement is a replacement that cannot start. Mostly, a node cannot pull one of its images.
-type FailingReplacement struct {
-	Owner workload.Owner
-	// Node has tried the pull. Empty: only a probe shows the failure.
-	Node    core.NodeID
-	Failure inspect.PullFailure
-	// Rejection is set instead of these two if the API server would not create the replacement.
-	Rejection string
-	// Until is when the hold expires. Zero: it does not.
-	Until time.Time
-	// UndoTo is [ruleset.Replacement.UndoTo].
-	UndoTo int
-	// Drained is the node whose drain waits for the pull. Empty: a rollout waits.
-	Drained core.NodeID
-	// Requested says that the drain waits of its own accord, and evicts nothing when the hold expires.
-	Requested bool
-	// OfRollout says that the drain waits because the workload's rollout fails.
-	OfRollout bool
+// wakeSchedule says when the ReplicaSets of a Deployment are woken.
+type wakeSchedule struct {
+	marked  sets.Set[core.PodID] // the marked pods that count against a ResourceQuota
+	freedAt time.Time            // when the last of them went, or lost its mark
+	dueAt   time.Time
+}
+
+// parent is the object that owns a workload, such as an operator's custom resource. Anybody can write an owner reference, so workloads
+// in different namespaces never have the same parent.
+type parent struct {
+	namespace string
+	uid       types.UID
+}
+
+// runningPods returns the pods of a workload that have their images, and are not being deleted.
+func (t *Tracker) runningPods(owner workload.Owner) map[core.PodID]Pod {
+	running := map[core.PodID]Pod{}
+	for p := range t.cluster.PodsOf(owner) {
+		if p.PullsFor() == nil && p.Announced().Phase == engine.PodPulled && !p.Announced().Terminating {
+			running[p.ID()] = p
+		}
+	}
+	return running
+}
+
+func (t *Tracker) namespaceLabels(name string) map[string]string {
+	if namespace := t.cluster.Namespace(name); namespace != nil {
+		return namespace.Labels
+	}
+	return nil
+}
+
+func countFunc[K comparable, V any](values map[K]V, counts func(V) bool) int {
+	n := 0
+	for _, value := range values {
+		if counts(value) {
+			n++
+		}
+	}
+	return n
 }

@@ -1,4 +1,4 @@
-package tracking
+package deletions
 
 import (
 	"cmp"
@@ -12,6 +12,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/gate"
@@ -19,33 +20,34 @@ import (
 
 // move is the replacement of a pod, with what it needs of a node.
 type move struct {
-	kept     *trackedPod
-	from     *trackedNode
+	kept     Pod
+	from     Node
 	next     *corev1.Pod
 	pulls    []inspect.Pull
 	requests engine.Spare
-	// rollingOut is the workload whose rollout replaces the pod. nil: the pod is evicted.
-	rollingOut *trackedWorkload
+	// rollsOut says that the rollout of rollingOut replaces the pod. Otherwise the pod is evicted.
+	rollsOut   bool
+	rollingOut Workload
 	// failedOn has the nodes that could not pull for it. needsWarm says that no node could, so it must go where its images are.
 	failedOn  []core.NodeID
 	needsWarm bool
 
 	accessTo func(*corev1.Node) engine.NodeAccess
 	// fits applies the scheduler's rules that do not depend on other pods.
-	fits func(*trackedNode) bool
+	fits func(Node) bool
 }
 
-func newMove(kept *trackedPod, from *trackedNode, next *corev1.Pod) move {
+func newMove(kept Pod, from Node, next *corev1.Pod) move {
 	c, only := inspect.ConstraintsOf(&next.Spec)
 	only = cmp.Or(core.NodeID(next.Spec.NodeName), only)
 	accessTo := c.Access()
-	zoned := inspect.IsTiedToZone(kept.object())
+	zoned := inspect.IsTiedToZone(kept.Object())
 	resources := resourcehelper.PodRequests(next, resourcehelper.PodResourcesOptions{})
-	fits := func(n *trackedNode) bool {
-		if only != "" && string(only) != n.object.Name || zoned && n.announced.Zone != from.announced.Zone {
+	fits := func(n Node) bool {
+		if only != "" && string(only) != n.Object().Name || zoned && n.Announced().Zone != from.Announced().Zone {
 			return false
 		}
-		return accessTo(n.object) == engine.NodeOpen && hasDevices(n.object, resources)
+		return accessTo(n.Object()) == engine.NodeOpen && hasDevices(n.Object(), resources)
 	}
 	images := slices.Concat(inspect.Pulls(&next.Spec), inspect.Preloaded(&next.Spec))
 	return move{kept: kept, from: from, next: next, pulls: images, requests: inspect.PodTakes(next), accessTo: accessTo, fits: fits}
@@ -53,10 +55,10 @@ func newMove(kept *trackedPod, from *trackedNode, next *corev1.Pod) move {
 
 // asCreated returns the replacement with the labels by which the scheduler will relate it to other pods.
 func (m move) asCreated() *corev1.Pod {
-	if m.rollingOut == nil {
+	if !m.rollsOut {
 		return m.next
 	}
-	return inspect.WithRevision(m.next, m.rollingOut.nextRevision())
+	return inspect.WithRevision(m.next, workload.NextRevision(m.rollingOut.Object, m.rollingOut.ReplicaSets))
 }
 
 // countsOn reports whether a rule of the replacement counts a node and its pods.
@@ -68,7 +70,7 @@ func (m move) countsOn(rule inspect.PodRule, n *corev1.Node) bool {
 }
 
 // overlaps reports whether a rollout creates the replacement while the old pod still exits.
-func (m move) overlaps() bool { return m.rollingOut != nil && m.rollingOut.overlapsPods() }
+func (m move) overlaps() bool { return workload.OverlapsPods(m.rollingOut.Object) }
 
 // mayNeedOwnNode reports whether Pace cannot tell if any other node takes the replacement.
 func (m move) mayNeedOwnNode() bool {
@@ -92,15 +94,15 @@ func hasDevices(n *corev1.Node, requests corev1.ResourceList) bool {
 
 // requestsOn returns how much more of a node is taken after the move.
 func (m move) requestsOn(node core.NodeID) engine.Spare {
-	if node == m.kept.announced.Node {
-		return m.requests.Plus(m.kept.requests, -1)
+	if node == m.kept.Announced().Node {
+		return m.requests.Plus(m.kept.Requests(), -1)
 	}
 	return m.requests
 }
 
 // relocates reports whether the replacement has other wishes for its place. A pod with a volume claim may be tied to its node.
 func (m move) relocates() bool {
-	kept := m.kept.object()
+	kept := m.kept.Object()
 	same := equality.Semantic.DeepEqual(withNodeAffinity(gate.Affinity(kept)), withNodeAffinity(m.next.Spec.Affinity)) &&
 		equality.Semantic.DeepEqual(kept.Spec.TopologySpreadConstraints, m.next.Spec.TopologySpreadConstraints)
 	return !same && !slices.ContainsFunc(kept.Spec.Volumes, inspect.LimitsNodes)

@@ -1,4 +1,4 @@
-package tracking
+package deletions
 
 import (
 	"slices"
@@ -20,20 +20,12 @@ const (
 	previewAgainAfter = 2 * time.Second
 )
 
-// previewTracker asks what replaces the kept pods and whether its images are served, once for all holds of a revision.
-type previewTracker struct {
-	pods     *podState
-	policies *policyState
-
-	byKey map[ruleset.ReplacementKey]*trackedReplacement
-}
-
-// replacementOf returns what is known of a replacement, and asks for a dry run if one is due.
-func (t *previewTracker) replacementOf(now time.Time, key ruleset.ReplacementKey, request func() ruleset.PreviewRequest, out *Deletions) *trackedReplacement {
-	r := t.byKey[key]
+// previewReplacement returns what is known of a replacement, and asks for a dry run if one is due. All holds of a revision share it.
+func (t *Tracker) previewReplacement(now time.Time, key ruleset.ReplacementKey, request func() ruleset.PreviewRequest, out *Result) *trackedReplacement {
+	r := t.previews[key]
 	if r == nil {
 		r = &trackedReplacement{key: key, preview: request().Guess()}
-		t.byKey[key] = r
+		t.previews[key] = r
 	}
 	if now.Before(r.previewDue) {
 		out.RecheckAt = quota.Earlier(out.RecheckAt, r.previewDue)
@@ -46,9 +38,9 @@ func (t *previewTracker) replacementOf(now time.Time, key ruleset.ReplacementKey
 	return r
 }
 
-// previewed implements [Tracker.Previewed].
-func (t *previewTracker) previewed(now time.Time, key ruleset.ReplacementKey, preview ruleset.Preview) {
-	r := t.byKey[key]
+// ObservePreview records the answer to a [ruleset.PreviewRequest]. It is zero if the API server gave none.
+func (t *Tracker) ObservePreview(now time.Time, key ruleset.ReplacementKey, preview ruleset.Preview) {
+	r := t.previews[key]
 	if r == nil {
 		return
 	}
@@ -78,8 +70,8 @@ func (t *previewTracker) previewed(now time.Time, key ruleset.ReplacementKey, pr
 	r.resolved = true
 }
 
-// askRegistry asks for a probe if one is due. requested returns the images that the replacement's node would request.
-func (t *previewTracker) askRegistry(now time.Time, r *trackedReplacement, kept *trackedPod, requested func() []inspect.Pull, out *Deletions) {
+// requestProbe asks for a probe if one is due. requested returns the images that the replacement's node would request.
+func (t *Tracker) requestProbe(now time.Time, r *trackedReplacement, kept Pod, requested func() []inspect.Pull, out *Result) {
 	if due := r.probedAt.Add(pullfirst.ProbeEvery); now.Before(due) {
 		out.RecheckAt = quota.Earlier(out.RecheckAt, due)
 		return
@@ -90,10 +82,10 @@ func (t *previewTracker) askRegistry(now time.Time, r *trackedReplacement, kept 
 	request := ProbeRequest{Key: r.key}
 	pulls := requested()
 	running := map[string]core.Image{}
-	for _, pull := range inspect.Pulls(&kept.object().Spec) {
+	for _, pull := range inspect.Pulls(&kept.Object().Spec) {
 		running[ruleset.WithoutVersion(string(pull.Image))] = pull.Image
 	}
-	for _, image := range t.policies.rules.Auditable(&r.preview.Pod.Spec, t.pods.namespace(r.key.Owner.Namespace).labels) {
+	for _, image := range t.cluster.Rules().Auditable(&r.preview.Pod.Spec, t.namespaceLabels(r.key.Owner.Namespace)) {
 		predecessor, sameRepository := running[ruleset.WithoutVersion(string(image.Image))]
 		mayBeRewritten := r.preview.Guessed && !sameRepository // like Istio's "auto"
 		if mayBeRewritten || !slices.ContainsFunc(pulls, func(p inspect.Pull) bool { return p.Image == image.Image }) {
@@ -108,9 +100,9 @@ func (t *previewTracker) askRegistry(now time.Time, r *trackedReplacement, kept 
 	out.Probes = append(out.Probes, request)
 }
 
-// probed implements [Tracker.Probed].
-func (t *previewTracker) probed(now time.Time, key ruleset.ReplacementKey, result ProbeResult) {
-	r := t.byKey[key]
+// ObserveProbe records the answer to a [ProbeRequest].
+func (t *Tracker) ObserveProbe(now time.Time, key ruleset.ReplacementKey, result ProbeResult) {
+	r := t.previews[key]
 	if r == nil {
 		return
 	}
@@ -121,8 +113,8 @@ func (t *previewTracker) probed(now time.Time, key ruleset.ReplacementKey, resul
 	r.probedAt = now
 }
 
-// tellProbe adds the last probe to the facts of a hold.
-func (r *trackedReplacement) tellProbe(now time.Time, d *heldDeletion) {
+// applyProbe adds the last probe to the facts of a hold.
+func (r *trackedReplacement) applyProbe(now time.Time, d *heldDeletion) {
 	d.hold.Facts.Probe = r.probe.Risk
 	d.hold.Facts.Probed = now.Sub(r.probedAt) < pullfirst.ProbeEvery
 	if !d.hold.Facts.Probed || d.hold.HasFailed() || d.hold.Facts.PrePull == pullfirst.Failed {
@@ -134,11 +126,11 @@ func (r *trackedReplacement) tellProbe(now time.Time, d *heldDeletion) {
 	}
 }
 
-// forgetUnwanted ends a reconcile. The next pod of a StatefulSet may come hours later, and so gets its own dry run.
-func (t *previewTracker) forgetUnwanted() {
-	for key, r := range t.byKey {
+// forgetUnwantedPreviews ends a reconcile. The next pod of a StatefulSet may come hours later, and so gets its own dry run.
+func (t *Tracker) forgetUnwantedPreviews() {
+	for key, r := range t.previews {
 		if !r.wanted {
-			delete(t.byKey, key)
+			delete(t.previews, key)
 		}
 		r.wanted = false
 		r.searchedInVain = nil
