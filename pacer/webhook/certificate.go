@@ -1,18 +1,19 @@
 package webhook
 
 import (
+	"bytes"
 	"context"
 	"crypto/tls"
 	"errors"
 	"fmt"
 	"net"
 	"net/http"
+	"slices"
 	"sync/atomic"
 	"time"
 
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	corev1 "k8s.io/api/core/v1"
-	apiequality "k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	certutil "k8s.io/client-go/util/cert"
@@ -189,12 +190,15 @@ func (k *Certificate) trust(ctx context.Context, bundle []byte) error {
 	if err := k.live.Get(ctx, client.ObjectKey{Name: k.webhook}, &config); err != nil {
 		return fmt.Errorf("reading MutatingWebhookConfiguration %q: %w", k.webhook, err)
 	}
+	lacksBundle := func(w admissionregistrationv1.MutatingWebhook) bool {
+		return !bytes.Equal(w.ClientConfig.CABundle, bundle)
+	}
+	if !slices.ContainsFunc(config.Webhooks, lacksBundle) {
+		return nil
+	}
 	next := config.DeepCopy()
 	for i := range next.Webhooks {
 		next.Webhooks[i].ClientConfig.CABundle = bundle
-	}
-	if apiequality.Semantic.DeepEqual(next, &config) {
-		return nil
 	}
 	patch := client.MergeFromWithOptions(&config, client.MergeFromWithOptimisticLock{})
 	if err := k.client.Patch(ctx, next, patch, client.FieldOwner(v1alpha1.FieldManager)); err != nil {

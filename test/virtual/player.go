@@ -54,12 +54,16 @@ func newPlayer() (*player, error) {
 
 func (p *player) addLog(_, record string) {
 	if trace := p.trace.Load(); trace != nil && !routineLog.MatchString(record) {
-		trace.Add("log", strings.TrimSpace(record))
+		trace.Add("log", strings.TrimSpace(requestLog.ReplaceAllString(record, "")))
 	}
 }
 
-// routineLog matches what controller-runtime logs for each of its parts when a replica starts, stops or is killed.
-var routineLog = regexp.MustCompile("Stopping and waiting for|Wait completed|Webhook is disabled|the process has ended")
+// routineLog matches what controller-runtime logs for each of its parts when a replica starts, stops or is killed, and the denials that
+// a controller's retries repeat.
+var routineLog = regexp.MustCompile(`Stopping and waiting for|Wait completed|Webhook is disabled|the process has ended|"allowed"=false`)
+
+// requestLog matches the fields that controller-runtime adds to each line about an admission request.
+var requestLog = regexp.MustCompile(`"object"=.* "requestID"="[^"]*" `)
 
 func (p *player) play(t *testing.T, trial play.Trial) (report play.Report) {
 	// Virtual time stands still while a goroutine waits for a mutex whose holder sleeps, and nothing else would tell.

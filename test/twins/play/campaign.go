@@ -54,10 +54,13 @@ type Campaign struct {
 	OnlyWebhooks, OnlyReal, OnlyShared bool
 	Mode                               Mode
 	// Replays is how often a history is played again, if that is cheap. A history that is worse than its twin is then put down to chance
-	// unless most replays are worse too. A broken invariant always counts.
+	// unless most replays are worse too. A broken invariant always counts, except for a stall that also occurs without Pace.
 	Replays int
 	Out     io.Writer
 }
+
+// stallReplaysFactor makes 16 replays of 4. They miss a race that stalls a third of all runs once in 650 times.
+const stallReplaysFactor = 4
 
 // longestReal is the longest history that is drawn for a real cluster.
 const longestReal = 5 * time.Minute
@@ -110,8 +113,11 @@ func (c *Campaign) Run(ctx context.Context, player Player, trials []Trial) (Tall
 	workqueue.ParallelizeUntil(ctx, c.Parallel, len(trials), func(i int) {
 		report := player.Play(ctx, trials[i])
 		verdicts[i] = report.Verdict()
-		if verdicts[i] == Worse && !c.isWorseAgain(ctx, player, trials[i]) {
+		switch {
+		case verdicts[i] == Worse && !c.isWorseAgain(ctx, player, trials[i]):
 			verdicts[i] = WorseOnce
+		case report.onlyStalls() && c.stallsWithoutPace(ctx, player, trials[i]):
+			verdicts[i] = Stalled
 		}
 		if verdicts[i].isFailure() {
 			failures[i] = report
@@ -152,6 +158,17 @@ func (c *Campaign) isWorseAgain(ctx context.Context, player Player, t Trial) boo
 		}
 	}
 	return 2*failed > c.Replays
+}
+
+// stallsWithoutPace reports whether a race in Kubernetes itself can keep a history from ending.
+func (c *Campaign) stallsWithoutPace(ctx context.Context, player Player, t Trial) bool {
+	t.Mode.Noise = true
+	for range stallReplaysFactor * c.Replays {
+		if r := player.Play(ctx, t); r.Err == nil && !r.Result.Paced.Ended {
+			return true
+		}
+	}
+	return false
 }
 
 func (c *Campaign) print(t Trial, v Verdict, r Report) {

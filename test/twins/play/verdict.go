@@ -135,7 +135,7 @@ const (
 	Unplayed Verdict = "ERROR"
 	Broken   Verdict = "BROKEN"  // an invariant
 	Worse    Verdict = "WORSE"   // than the twin
-	Stalled  Verdict = "stalled" // on both sides, so the fault is that of Kubernetes
+	Stalled  Verdict = "stalled" // without Pace too, so the fault is that of Kubernetes
 	Passed   Verdict = "ok"
 )
 
@@ -143,6 +143,11 @@ const (
 const WorseOnce Verdict = "once"
 
 func (v Verdict) isFailure() bool { return v == Broken || v == Worse || v == WorseOnce }
+
+// onlyStalls reports whether the only broken invariant is that the side with Pace has not ended.
+func (r Report) onlyStalls() bool {
+	return r.Verdict() == Broken && !slices.ContainsFunc(r.Result.violations(), func(v Violation) bool { return v.Fault != NeverEnds })
+}
 
 // Verdict judges a trial.
 func (r Report) Verdict() Verdict {
