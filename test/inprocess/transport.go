@@ -114,7 +114,16 @@ func (w *pipeWriter) run(handler http.Handler, r *http.Request) {
 			_ = w.body.CloseWithError(err)
 		}
 	}()
+	growStack(0)
 	handler.ServeHTTP(w, r)
+}
+
+// growStack enlarges the stack while it is shallow. Kubernetes' handlers are deep, and would have it copied several times per request.
+//
+//go:noinline
+func growStack(index int) byte {
+	var frame [24 << 10]byte
+	return frame[index]
 }
 
 func (w *pipeWriter) response(r *http.Request, body io.ReadCloser) *http.Response {

@@ -76,8 +76,8 @@ func startWorker(ctx context.Context) (*worker, error) {
 		return nil, err
 	}
 	w := &worker{process: exec.CommandContext(ctx, program)}
-	// The goroutines of a bubble mostly wait for each other, so more processors would only spin.
-	w.process.Env = append(os.Environ(), workerVariable+"=1", "GOMAXPROCS=1", "GOGC=400")
+	// The goroutines of a bubble mostly wait for each other, so more processors would only spin. Memory is traded for speed.
+	w.process.Env = append(os.Environ(), workerVariable+"=1", "GOMAXPROCS=1", "GOGC=800", "GOMEMLIMIT=1500MiB", "GODEBUG=gcshrinkstackoff=1")
 	w.process.Stdout = os.Stderr
 	w.process.Stderr = os.Stderr
 	if w.trials, err = w.process.StdinPipe(); err != nil {
