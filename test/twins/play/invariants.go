@@ -166,6 +166,7 @@ func (g *guard) noteVersion(live []*corev1.Pod, version int, isBroken bool) {
 			}
 		}
 		g.failingSince = time.Time{}
+		clear(g.denials) // even if their version is wanted again, a controller may first act on the one in between
 	}
 	g.version = version
 	g.isBroken = isBroken

@@ -12,6 +12,7 @@ import (
 
 	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/test/e2e/stage"
 )
 
@@ -21,7 +22,9 @@ func (s *side) leftovers(ctx context.Context) (names []string, err error) {
 	tidies := !endsWithoutController(s.history)
 	pods, _ := s.cache.List(labels.Everything()) // a cache returns no error
 	for _, p := range pods {
-		if stage.Touched(p) && p.DeletionTimestamp == nil && (tidies || !inspect.PullsFirst(p)) {
+		mark, _ := gate.DeletionOf(p)
+		holdsNothing := inspect.PullsFirst(p) || mark.State == v1alpha1.DeletionReleased && !gate.Kept(p)
+		if stage.Touched(p) && p.DeletionTimestamp == nil && (tidies || !holdsNothing) {
 			names = append(names, "Pod/"+p.Name)
 		}
 	}
