@@ -116,6 +116,21 @@ func TestWithoutAPrePullAProbeKeepsThePodUntilTheDeadline(t *testing.T) {
 	}
 }
 
+// The DaemonSet's controller would delete the other pod as soon as that is not Ready, and the webhook keeps only a marked one.
+func TestAFailingProbeKeepsAllOutdatedPodsOfADaemonSet(t *testing.T) {
+	t.Parallel()
+	agent := shop.DaemonSet()
+	pods := []*corev1.Pod{keptPod(agent, agent, 0, "a"), shop.OutdatedPod(agent, 1, "b")}
+	rejected := apierrors.NewForbidden(corev1.Resource("pods"), "", errors.New("exceeded quota"))
+	b := pullFirstBench(t, 10, rejected, agent, pods[0], pods[1])
+	b.probesFind(pullfirst.ImageMissing)
+	b.takeTurns(5)
+	b.wantStates("while the image is missing", pods, failing, failing)
+	if gate.KeptByPolicy(b.current(pods[1])) {
+		t.Error("the API server keeps the other pod, although only a probe has failed")
+	}
+}
+
 func TestARolloutPreparesNoNodeThatAntiAffinityExcludes(t *testing.T) {
 	t.Parallel()
 	db := shop.StatefulSet()

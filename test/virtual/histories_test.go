@@ -40,6 +40,8 @@ func regressions() []fixed {
 		{name: "a running pod cannot be created again", history: "statefulset replicas=3 match-label-keys: break-account 20s push"},
 		{name: "a Parallel set's pod is unready", history: "statefulset-parallel replicas=3: break 10s unready-other 20s push"},
 		{name: "a Deployment's pod is unready", history: "no-surge replicas=3: break 10s unready-other 20s push"},
+		{name: "a daemon's pod is unready, and only a probe fails", history: "daemonset replicas=3 pod-quota: break 4s unready-other 20s release"},
+		{name: "a released pod outlasts the controller", history: "statefulset replicas=2 stop=40s max-unavailable: release 20s controller-stops 7s revert"},
 		{name: "a Recreate set is sound", history: "statefulset-recreate replicas=3: release"},
 		{name: "the failsafe's update is rejected", history: "statefulset replicas=3: break 10s webhook-rejects controller-stops 10s release 6m"},
 	}

@@ -54,8 +54,9 @@ func (t *Tracker) advanceDaemonSet(now time.Time, key heldKey, out *Result) {
 		t.wakeDaemonSet(now, key, out)
 	}
 	for id, d := range inspect.InOrder(t.rollouts[key].deletions) {
-		if kept := t.cluster.Pod(id); kept != nil && d.needsPolicy() {
-			t.markOutdatedDaemonPods(now, object, kept.Object(), out)
+		fails := d.needsPolicy() || d.fails() && !d.hold.Terms.NetworkAgent
+		if kept := t.cluster.Pod(id); kept != nil && fails {
+			t.markOutdatedDaemonPods(now, object, kept.Object(), d.needsPolicy(), out)
 			return
 		}
 	}
@@ -63,7 +64,7 @@ func (t *Tracker) advanceDaemonSet(now time.Time, key heldKey, out *Result) {
 
 // markOutdatedDaemonPods marks all outdated pods if the replacement of one fails. Only a marked pod is kept if it is not Ready, or while the
 // webhook is down.
-func (t *Tracker) markOutdatedDaemonPods(now time.Time, set client.Object, failing *corev1.Pod, out *Result) {
+func (t *Tracker) markOutdatedDaemonPods(now time.Time, set client.Object, failing *corev1.Pod, byPolicy bool, out *Result) {
 	next, _ := t.cluster.Rules().NextPod(set, t.cluster.Namespace(set.GetNamespace()), failing)
 	mark := v1alpha1.DeletionMark{Revision: next.Revision, Since: now.UTC().Truncate(time.Second), State: v1alpha1.DeletionQueued, Risk: string(pullfirst.OthersHeld)}
 	// After a rollback, IsUpdated is false for pods that have had the template all along.
@@ -76,7 +77,7 @@ func (t *Tracker) markOutdatedDaemonPods(now time.Time, set client.Object, faili
 		pod := p.Object()
 		isOutdated := workload.RevisionOf(pod) == workload.RevisionOf(failing) || !rollsBack && !perNode.IsUpdated(pod)
 		if node := t.cluster.Node(p.Announced().Node); node != nil && isOutdated && inspect.FitsNode(next.Spec, node.Object()) {
-			out.Marks = append(out.Marks, MarkChange{Pod: pod, Mark: mark, Until: mark.Since.Add(next.MaxHold), ByPolicy: true})
+			out.Marks = append(out.Marks, MarkChange{Pod: pod, Mark: mark, Until: mark.Since.Add(next.MaxHold), ByPolicy: byPolicy})
 		}
 	}
 }
