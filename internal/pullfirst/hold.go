@@ -80,6 +80,11 @@ const (
 	NoNode
 )
 
+// HasPod reports whether a pre-pull pod exists and is not done.
+func (p PrePull) HasPod() bool {
+	return p == Created || p == Running || p == RateLimited || p == Failed
+}
+
 // After returns what is seen of a pre-pull if one more of its images has failed. It is Running until then.
 func (p PrePull) After(failure feedback.Class) PrePull {
 	if p != Failed && (failure == feedback.Throttled || failure == feedback.KubeletQPS) {

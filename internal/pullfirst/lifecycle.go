@@ -124,7 +124,7 @@ func (e *evidence) add(now time.Time, h Hold) {
 	e.proven = e.proven || h.state == Pulled
 	e.failing = e.failing || h.hasFailed && h.unprovenAt.IsZero()
 	e.underWay = e.underWay || h.state == Starting || h.state == Pulling
-	e.tried = e.tried || slices.Contains([]PrePull{Created, Running, RateLimited, Failed}, h.seen)
+	e.tried = e.tried || h.seen.HasPod()
 	didNotStart := h.state == Unproven && (h.seen == Created || h.seen == Unresolved)
 	e.stalled = e.stalled || h.Terms.NetworkAgent && didNotStart && !h.Doubted() && !h.awaitsProbe(now)
 }

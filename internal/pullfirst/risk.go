@@ -47,6 +47,8 @@ type Deletion struct {
 	Rejected, NeverPulled bool
 	// OthersLack says that the scheduler could choose another node for the replacement, which lacks an image.
 	OthersLack bool
+	// PulledAhead says that the pod's node has pulled ahead, and that the controller will send the replacement there.
+	PulledAhead bool
 	// Always says that the setting is Always, and not WhenAtRisk.
 	Always bool
 	// Paused says that a person paused the workload, and Waves that its policy limits how many nodes pull at once.
@@ -62,7 +64,7 @@ type Deletion struct {
 // Judge returns why the deletion is held, or nothing.
 func (d Deletion) Judge() Risk {
 	var elsewhere Risk
-	if d.OthersLack {
+	if d.OthersLack && !d.PulledAhead {
 		elsewhere = OtherNodesLack
 	}
 	switch {

@@ -181,6 +181,8 @@ func withMark(pod *corev1.Pod, change deletions.MarkChange) *corev1.Pod {
 		gate.Unkeep(pod)
 	case v1alpha1.DeletionReleased:
 		gate.LetDelete(pod, change.Mark)
+	case v1alpha1.DeletionPulled:
+		gate.MarkPulled(pod, change.Mark)
 	default:
 		gate.Keep(pod, change.Mark, cmp.Or(change.Until, gate.HoldUntil(pod)), holdReason(change))
 		if change.ByPolicy {
@@ -272,7 +274,7 @@ func (r *releaser) pullFirst(ctx context.Context, s *start, standIn *corev1.Pod)
 			s.created = created
 		}
 	}
-	if obstacle != "" && !s.testsQuota {
+	if obstacle != "" && !s.testsQuota && !inspect.PullsAhead(standIn) {
 		owner := standIn.OwnerReferences[0]
 		kept := &corev1.ObjectReference{APIVersion: owner.APIVersion, Kind: owner.Kind, Namespace: standIn.Namespace, Name: owner.Name, UID: owner.UID}
 		r.announcer.events.Eventf(kept, nil, corev1.EventTypeWarning, reasonNotPrePulled, "PrePull", "%s", wording.NotPrePulled(obstacle))

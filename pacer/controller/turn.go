@@ -227,6 +227,7 @@ func (t *Turn) take(ctx context.Context) (time.Time, error) {
 		now = t.clock.Now()
 		d = t.engines.acting.Ask(now)
 	}
+	t.objects.tracker.AccountsDecided(d.Accounts)
 	t.behind = released > 0 && len(d.Releases) > 0
 	t.concentration.update(d.Spread, t.engines.acting.Engine)
 	acted.startEvictions(d)

@@ -47,6 +47,13 @@ func LetDelete(p *corev1.Pod, mark v1alpha1.DeletionMark) {
 	p.Annotations = put(p.Annotations, v1alpha1.AnnotationDeletion, mark.String())
 }
 
+// MarkPulled marks a pod whose node has pulled ahead. The pod is not held.
+func MarkPulled(p *corev1.Pod, mark v1alpha1.DeletionMark) {
+	unmark(p)
+	mark.State = v1alpha1.DeletionPulled
+	p.Annotations = put(p.Annotations, v1alpha1.AnnotationDeletion, mark.String())
+}
+
 // Unkeep removes all marks of a held or released deletion, and reports whether there were any. The webhook judges the next deletion
 // of the pod anew.
 func Unkeep(p *corev1.Pod) bool {

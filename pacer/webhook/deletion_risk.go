@@ -17,6 +17,7 @@ import (
 	"github.com/pullpace/pace/internal/packed"
 	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/intake"
 	"github.com/pullpace/pace/pacer/internal/dryrun"
 	"github.com/pullpace/pace/pacer/wording"
@@ -72,6 +73,13 @@ func (w *Webhook) assessDeletion(ctx context.Context, rules *ruleset.Rules, d ru
 // riskOfDeletion returns why a deletion is held, or nothing.
 func (w *Webhook) riskOfDeletion(ctx context.Context, rules *ruleset.Rules, d ruleset.Deletion, next ruleset.Replacement) pullfirst.Risk {
 	always := next.When == v1alpha1.PullFirstAlways
+	if mark, _ := gate.DeletionOf(d.Pod); mark.State == v1alpha1.DeletionPulled && mark.Revision == next.Revision && mark.Pulls != "" && next.FitsNode {
+		// Admission may have changed since the node pulled. Its kubelet has seen the pull secrets, and does not ask for their sake.
+		if admitted := w.admitted(ctx, d.Workload, d.Pod); admitted.spec != nil && inspect.Digest(ruleset.PullIdentity(admitted.spec)) == mark.Pulls {
+			next.Spec = admitted.spec
+			return w.riskOf(ctx, rules, d.Namespace, d.Pod, next, nil, pullfirst.Deletion{PulledAhead: true, Rejected: admitted.rejected})
+		}
+	}
 	lacking := w.lacking(ctx, d, next)
 	if always && len(lacking) > 0 { // it is held anyway, and the controller has more time for the dry run
 		return w.riskOf(ctx, rules, d.Namespace, d.Pod, next, lacking, pullfirst.Deletion{})
@@ -112,6 +120,7 @@ func (w *Webhook) riskOf(ctx context.Context, rules *ruleset.Rules, ns *corev1.N
 	facts := pullfirst.Deletion{
 		Lacks:       invalid || len(lacking) > 0,
 		OthersLack:  len(lacking) == 0 && !workload.IsPerNode(next.Owner) && w.fleet.SomeNodeLacks(next.Spec),
+		PulledAhead: known.PulledAhead,
 		Rejected:    known.Rejected,
 		NeverPulled: known.NeverPulled,
 		Asks:        known.Asks || slices.ContainsFunc(inspect.Pulls(next.Spec), func(p inspect.Pull) bool { return p.Always }),

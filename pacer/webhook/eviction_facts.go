@@ -93,7 +93,7 @@ func (w *Webhook) readEvictedPod(ctx context.Context, r *review) {
 
 // wouldNotReturn reports whether the replacement of a pod would have the template of its workload's failing rollout.
 func (w *Webhook) wouldNotReturn(ctx context.Context, e *evicted) bool {
-	if mark, marked := gate.DeletionOf(e.pod); marked && !mark.Drains() {
+	if mark, marked := gate.DeletionOf(e.pod); marked && !mark.Drains() && mark.State != v1alpha1.DeletionPulled {
 		return gate.Kept(e.pod) // otherwise its own node has pulled, or a person has released it
 	}
 	var set *appsv1.ReplicaSet

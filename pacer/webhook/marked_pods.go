@@ -28,7 +28,7 @@ const replacedWithin = time.Minute
 // markedPods is what admission knows of the held deletions in each rollout. It is safe for concurrent use.
 type markedPods struct {
 	mu       sync.Mutex
-	marked   inspect.Index[workload.Owner, types.UID, bool] // true if the pod's replacement gets a gate
+	marked   inspect.Index[workload.Owner, types.UID, v1alpha1.DeletionMark]
 	kept     inspect.Index[rollout, types.UID, bool]
 	failing  inspect.Index[string, types.UID, failingPod] // by namespace
 	rollouts map[types.UID]rollout                        // of the marked pods
@@ -60,7 +60,7 @@ func rolloutOf(next ruleset.Replacement) rollout {
 
 func newMarkedPods() *markedPods {
 	return &markedPods{
-		marked:   inspect.Index[workload.Owner, types.UID, bool]{},
+		marked:   inspect.Index[workload.Owner, types.UID, v1alpha1.DeletionMark]{},
 		kept:     inspect.Index[rollout, types.UID, bool]{},
 		failing:  inspect.Index[string, types.UID, failingPod]{},
 		rollouts: map[types.UID]rollout{},
@@ -80,7 +80,7 @@ func (m *markedPods) observePod(now time.Time, pod *corev1.Pod, gone bool) {
 	}
 	m.failing.Note(pod.Namespace, pod.UID, failing, fails && !gone)
 	if before, known := m.rollouts[pod.UID]; known {
-		m.marked.Note(before.owner, pod.UID, true, false)
+		m.marked.Note(before.owner, pod.UID, mark, false)
 		m.kept.Note(before, pod.UID, true, false)
 		delete(m.rollouts, pod.UID)
 		if !marked {
@@ -95,7 +95,7 @@ func (m *markedPods) observePod(now time.Time, pod *corev1.Pod, gone bool) {
 		m.noteGone(now, next.owner)
 	} else {
 		m.rollouts[pod.UID] = next
-		m.marked.Note(next.owner, pod.UID, !mark.ViaStatus, true)
+		m.marked.Note(next.owner, pod.UID, mark, true)
 		m.kept.Note(next, pod.UID, true, gate.Kept(pod))
 	}
 	if mark.ViaStatus { // its replacement gets no gate
@@ -150,8 +150,8 @@ func (m *markedPods) holds(next ruleset.Replacement) bool {
 func (m *markedPods) heldLately(now time.Time, owner workload.Owner) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	for _, isGated := range m.marked[owner] {
-		if isGated {
+	for _, mark := range m.marked[owner] {
+		if !mark.ViaStatus {
 			return true
 		}
 	}
@@ -159,12 +159,12 @@ func (m *markedPods) heldLately(now time.Time, owner workload.Owner) bool {
 	return gone && now.Sub(goneAt) < replacedWithin
 }
 
-// marksOthers reports whether a workload has a marked pod other than this one.
+// marksOthers reports whether a workload has a held or released pod other than this one.
 func (m *markedPods) marksOthers(owner workload.Owner, pod types.UID) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	for id := range m.marked[owner] {
-		if id != pod {
+	for id, mark := range m.marked[owner] {
+		if id != pod && mark.State != v1alpha1.DeletionPulled {
 			return true
 		}
 	}

@@ -57,7 +57,7 @@ func newWorld(spec *scenario.Spec, replication int, pacer Pacer) *World {
 		series:  recorder{step: kernel.Time(time.Second), next: kernel.Time(time.Second)},
 		now:     -1, // before the start
 		moments: []kernel.Time{0},
-		kept:    map[PodID]*keptPod{}, pullsFor: map[PodID]PodID{},
+		kept:    map[PodID]*keptPod{}, pullsFor: map[PodID]PodID{}, pullersAhead: map[PodID][]PodID{},
 	}}
 	seed := w.streams.Stream(0, "kubelets")
 	w.lookSeed = seed.Uint64()

@@ -193,16 +193,20 @@ func (w *World) PullFirstOn(id PodID, node NodeID) time.Duration {
 		if mark.released || mark.puller != None || n.gone {
 			return
 		}
-		flags := podDaemon | podAhead | podPullsFirst
 		if mark.evicted {
-			flags |= podReplacement
+			mark.puller = id.addPuller(w, next, podReplacement)
 		} else {
-			next = next.workload.current
+			mark.puller = id.addPuller(w, next.workload.current, 0)
 		}
-		mark.puller = addPod(w, pod{created: w.now, wanted: noWait, set: None, ordinal: next.id, flags: flags})
-		w.pullsFor[mark.puller] = id
 		mark.puller.startOn(w, n)
 	})
+}
+
+// addPuller creates a pod that belongs to this one, and only pulls the images of a set.
+func (id PodID) addPuller(w *World, next *set, flags podFlags) PodID {
+	puller := addPod(w, pod{created: w.now, wanted: noWait, set: None, ordinal: next.id, flags: flags | podDaemon | podAhead | podPullsFirst})
+	w.pullsFor[puller] = id
+	return puller
 }
 
 // DeletePrePull deletes the pod that pulls for the replacement of a kept pod, so that another can try without its back-off.
@@ -255,7 +259,7 @@ func (w *parts) Puller(kept PodID) PodID {
 	return None
 }
 
-// PullsFor returns the kept pod for which World.PullFirst created a pod, or None.
+// PullsFor returns the pod for which World.PullFirst or World.PullAhead created a pod, or None.
 func (w *parts) PullsFor(puller PodID) PodID {
 	if w.pods[puller].flags&podPullsFirst == 0 {
 		return None

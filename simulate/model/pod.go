@@ -232,6 +232,9 @@ func (id PodID) deletePod(w *World) {
 	if len(w.kept) > 0 {
 		id.unkeep(w)
 	}
+	if len(w.pullersAhead) > 0 {
+		id.deletePullersAhead(w, func(PodID) bool { return true })
+	}
 	switch {
 	case p.set != None:
 		w.sets[p.set].remove(w, id)

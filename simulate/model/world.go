@@ -82,6 +82,7 @@ type parts struct {
 	dirty           []*workload
 	kept            map[PodID]*keptPod
 	pullsFor        map[PodID]PodID     // the kept pod of each pod that has pulled first
+	pullersAhead    map[PodID][]PodID   // the pods that pull ahead, by the outdated pod that owns them
 	prePulls        []*scenario.PrePull // that the timeline has asked for
 
 	planes      []*plane          // by cluster

@@ -84,7 +84,8 @@ func newController(spec *scenario.Spec, p *scenario.Pace, index int) (*controlle
 	c.steps = &steps{feed: f, workloads: c.workloads, pods: c.pods, admission: c.admission}
 	c.pods.stepReleasedAt = c.steps.releasedAt
 	probes := &imageProbes{feed: f, registries: c.registries, answers: map[model.ImageID]model.Reading{}}
-	c.deletions = &deletions{feed: f, probes: probes, registries: c.registries, nodes: c.nodes, workloads: c.workloads, pods: c.pods, byPod: map[model.PodID]*heldDeletion{}}
+	c.deletions = &deletions{feed: f, probes: probes, registries: c.registries, nodes: c.nodes, workloads: c.workloads, pods: c.pods,
+		byPod: map[model.PodID]*heldDeletion{}, byStandIn: map[core.PodID]*heldDeletion{}}
 	c.deletionAdmission = &deletionAdmission{feed: f, registries: c.registries, deletions: c.deletions,
 		probes: probes, failing: map[replicaSet]map[model.PodID]bool{}}
 	c.drains = &drains{feed: f, workloads: c.workloads, deletions: c.deletions, admission: c.deletionAdmission, since: map[model.NodeID]time.Time{}}

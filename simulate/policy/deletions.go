@@ -27,19 +27,23 @@ type deletions struct {
 	rollouts []*heldRollout // sorted by workload
 	drains   []*heldRollout // the held evictions of each revision, the oldest first
 	byPod    map[model.PodID]*heldDeletion
+	// byStandIn has the holds and the pulls ahead that the engine knows.
+	byStandIn map[core.PodID]*heldDeletion
+	accounts  []engine.View // as the last decision has left them
 	// reserving are the deletions without a pre-pull whose pods have exited, the oldest first. Their stand-ins still keep a unit.
 	reserving []*heldDeletion
 }
 
 // heldRollout is the rollout to one revision, since its first deletion was held.
 type heldRollout struct {
-	workload *workload
-	revision int32
-	drain    bool // it has held evictions, and not deletions
-	images   []model.ImageID
-	group    engine.Group // of its stand-ins
-	standIns int          // how many the engine knows
-	lines    []standInLine
+	workload  *workload
+	revision  int32
+	drain     bool // it has held evictions, and not deletions
+	images    []model.ImageID
+	oldImages []engine.ImageUse // of the first pod that it has held
+	group     engine.Group      // of its stand-ins
+	standIns  int               // how many the engine knows
+	lines     []standInLine
 
 	held      int             // deletions that are not released
 	active    []*heldDeletion // those whose pull the engine has released; it may have some that have ended since
@@ -49,6 +53,7 @@ type heldRollout struct {
 	proven    bool      // a node has had the images for one of its holds
 	probeAt   time.Time // when the registries are asked next. Zero: no hold wants a probe
 
+	ahead pullsAhead
 	replacements
 }
 
@@ -66,6 +71,10 @@ type heldDeletion struct {
 	retries    bool       // its next stand-in does not wait
 	standIn    core.PodID // empty: the engine knows none
 	failures   []engine.PullFailed
+
+	// isAhead says that it is no hold, but a pull ahead that belongs to the pod. followers are the holds that wait for that pull.
+	isAhead   bool
+	followers []*heldDeletion
 }
 
 func (h *heldDeletion) isOver() bool { return h.hold.Reason() != "" || h.dropped }
@@ -144,6 +153,7 @@ func (d *deletions) beginRollout(w *workload) *heldRollout {
 		r.group.Lane = engine.LaneRollback
 	}
 	if i, found := d.find(w); found {
+		d.endAheadPulls(d.rollouts[i])
 		d.rollouts[i] = r
 	} else {
 		d.rollouts = slices.Insert(d.rollouts, i, r)
@@ -156,6 +166,9 @@ func (d *deletions) hold(w *workload, pods []model.PodID, risk pullfirst.Risk) {
 	r := d.rolloutOf(w)
 	if r == nil {
 		r = d.beginRollout(w)
+		for _, image := range d.world.Images(w.id, d.world.Pod(pods[0]).Revision) {
+			r.oldImages = append(r.oldImages, engine.ImageUse{Image: d.registries.images[image]})
+		}
 	}
 	now := d.now()
 	for _, id := range pods {
@@ -170,12 +183,22 @@ func (d *deletions) hold(w *workload, pods []model.PodID, risk pullfirst.Risk) {
 	d.signal()
 }
 
-// add begins a hold, and queues its pre-pull unless its node needs none.
+// add begins a hold.
 func (d *deletions) add(h *heldDeletion) {
 	r := h.rollout
 	d.byPod[h.pod] = h
 	r.held++
 	r.predecessors++
+	d.prepare(h)
+}
+
+// prepare queues the pre-pull of a hold, unless its node needs none or pulls ahead.
+func (d *deletions) prepare(h *heldDeletion) {
+	r := h.rollout
+	if pull := r.aheadPullOn(h.node); pull != nil {
+		pull.followers = append(pull.followers, h)
+		return
+	}
 	if len(d.requested(h)) > 0 {
 		d.queue(h)
 		return
@@ -261,6 +284,7 @@ func (d *deletions) exited(id model.PodID) {
 // workloadChanged forgets a rollout that another has superseded. Its pods have lost their marks before.
 func (d *deletions) workloadChanged(w *workload) {
 	if i, found := d.find(w); found && d.rolloutOf(w) == nil {
+		d.endAheadPulls(d.rollouts[i])
 		d.rollouts = slices.Delete(d.rollouts, i, i+1)
 	}
 }
@@ -273,6 +297,9 @@ func (d *deletions) advance() {
 	for _, r := range d.all() {
 		d.advanceHolds(r)
 		d.queueStandIns(r)
+		if !r.drain {
+			d.pullAhead(r)
+		}
 		d.placeReplacements(r)
 	}
 	d.drains = slices.DeleteFunc(d.drains, func(r *heldRollout) bool { return r.isIdle() })
@@ -313,6 +340,9 @@ func (d *deletions) meetAgain() {
 		if isGone(d.world.Pod(id)) {
 			d.exited(id)
 		}
+	}
+	for _, r := range d.rollouts {
+		d.endAheadPulls(r)
 	}
 	d.rollouts = slices.DeleteFunc(d.rollouts, func(r *heldRollout) bool { return r.revision != d.world.Workload(r.workload.id).Revision })
 	d.tellAgain()

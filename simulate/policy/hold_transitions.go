@@ -84,6 +84,7 @@ func (d *deletions) transition(r *heldRollout, holds []*heldDeletion) (released 
 			released = append(released, h)
 			r.held--
 			r.proven = r.proven || h.hold.Reason() == core.Warm
+			d.noteVacated(h)
 			if !h.hold.Reserves() {
 				d.dropStandIn(h)
 			}

@@ -179,8 +179,7 @@ func (n *nodes) gone(id model.NodeID) {
 // status is a node as its object shows it.
 func (n *nodes) status(id model.NodeID) engine.Event {
 	node := n.world.Node(id)
-	pool := &n.spec.NodePools[node.Pool]
-	out := &engine.Node{ID: n.names[id], Zone: node.ZoneName, Egress: n.registries.exit(node.Address), AlwaysCosts: pool.Runtime.Type == scenario.CRIO}
+	out := &engine.Node{ID: n.names[id], Zone: node.ZoneName, Egress: n.registries.exit(node.Address), AlwaysCosts: n.alwaysCosts(node)}
 	if node.Joined >= 0 {
 		out.Created = clock(node.Joined)
 	}
@@ -191,6 +190,11 @@ func (n *nodes) status(id model.NodeID) engine.Event {
 		}
 	}
 	return engine.Event{Node: out}
+}
+
+// alwaysCosts is [engine.Node.AlwaysCosts].
+func (n *nodes) alwaysCosts(node model.Node) bool {
+	return n.spec.NodePools[node.Pool].Runtime.Type == scenario.CRIO
 }
 
 // reportLater notes that a node's list of images will change. Reports of the same ten seconds come together.

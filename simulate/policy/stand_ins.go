@@ -16,7 +16,7 @@ import (
 // The pull for a held deletion waits in the engine's queue as a stand-in, a gated pod on the node of the kept pod. After its release,
 // it stands for the pod that pulls there.
 
-// standInPrefix and the number of the kept pod make the name of a stand-in.
+// standInPrefix and the number of the kept pod make the name of a stand-in. For a pull ahead, the name of its node follows.
 const standInPrefix = "first-"
 
 // standInLine is the queued pulls of a rollout on the nodes of one exit, which the same accounts pay for.
@@ -58,6 +58,10 @@ func (d *deletions) addStandIn(h *heldDeletion) {
 	}
 	r.standIns++
 	h.standIn = core.PodID(standInPrefix + strconv.Itoa(int(h.pod)))
+	if h.isAhead {
+		h.standIn += "-" + core.PodID(d.nodes.names[h.node])
+	}
+	d.byStandIn[h.standIn] = h
 	d.tellStandIn(h)
 	if h.retries {
 		d.nodeNews = append(d.nodeNews, engine.Event{Override: &engine.Override{Pod: h.standIn, Now: true}})
@@ -66,7 +70,7 @@ func (d *deletions) addStandIn(h *heldDeletion) {
 
 func (d *deletions) tellGroup(r *heldRollout) {
 	r.group.Images = d.workloads.uses(r.workload, r.revision)
-	r.group.AtOnce = d.world.DaemonsAtOnce(r.workload.id)
+	r.group.AtOnce = max(r.group.AtOnce, d.world.DaemonsAtOnce(r.workload.id))
 	d.nodeNews = append(d.nodeNews, engine.Event{Group: new(r.group)})
 }
 
@@ -77,17 +81,24 @@ func (d *deletions) tellStandIn(h *heldDeletion) {
 	if h.hold.Facts.PrePull != pullfirst.InQueue {
 		pod.Phase, pod.HoldUntil, pod.ReleasedAt = engine.PodBound, time.Time{}, h.releasedAt
 		pod = intake.Brings(pod, r.group.Images, func(image core.Image) bool { return d.hasPulled(h, image) })
-		r.changed = append(r.changed, h)
+		if !h.isAhead {
+			r.changed = append(r.changed, h)
+		}
 	}
 	d.nodeNews = append(d.nodeNews, engine.Event{Pod: &pod})
-	if pod.Phase == engine.PodPulled {
-		h.hold.Facts.PrePull = pullfirst.Succeeded
-		d.dropStandIn(h)
+	if pod.Phase != engine.PodPulled {
+		return
+	}
+	h.hold.Facts.PrePull = pullfirst.Succeeded
+	r.ahead.rule.Pulled(d.now(), h.releasedAt)
+	d.dropStandIn(h)
+	if h.isAhead {
+		d.endAheadPull(h)
 	}
 }
 
 func (d *deletions) hasPulled(h *heldDeletion, name core.Image) bool {
-	puller := d.world.Puller(h.pod)
+	puller := d.pullerOf(h)
 	return puller != model.None && slices.ContainsFunc(h.rollout.images, func(image model.ImageID) bool {
 		_, started := d.world.Started(puller, image)
 		return started && d.registries.images[image] == name
@@ -102,6 +113,7 @@ func (d *deletions) dropStandIn(h *heldDeletion) {
 		d.nodeNews = append(d.nodeNews, engine.Event{Withdrawn: h.standIn})
 	}
 	d.nodeNews = append(d.nodeNews, engine.Event{PodGone: h.standIn})
+	delete(d.byStandIn, h.standIn)
 	h.standIn = ""
 	if h.hold.Facts.PrePull == pullfirst.InQueue {
 		d.lineOf(h).gated--
@@ -114,9 +126,7 @@ func (d *deletions) dropStandIn(h *heldDeletion) {
 }
 
 // ofStandIn returns the deletion that a pod of the engine stands in for, or nil if it is no stand-in.
-func (d *deletions) ofStandIn(name core.PodID) *heldDeletion {
-	return d.byPod[model.PodID(numberIn(string(name), standInPrefix))]
-}
+func (d *deletions) ofStandIn(name core.PodID) *heldDeletion { return d.byStandIn[name] }
 
 // release creates the pre-pull pod for a stand-in, and returns when that is done.
 func (d *deletions) release(h *heldDeletion, r engine.Release, decision string) time.Duration {
@@ -124,6 +134,10 @@ func (d *deletions) release(h *heldDeletion, r engine.Release, decision string) 
 	d.lineOf(h).gated--
 	h.hold.Facts.PrePull = pullfirst.Running
 	h.releasedAt = d.now()
+	if h.isAhead {
+		d.tellStandIn(h)
+		return d.world.PullAhead(h.pod, h.node)
+	}
 	if !h.retries {
 		h.rollout.active = append(h.rollout.active, h)
 	}
@@ -148,13 +162,26 @@ func (r *heldRollout) needsProof() bool {
 	return rule.NeedsProof()
 }
 
-// pulling returns the deletion that waits for a pre-pull pod, or nil if none does any more.
+// pulling returns the hold or the pull ahead that a pre-pull pod is for, or nil if it is no longer wanted.
 func (d *deletions) pulling(puller model.PodID) *heldDeletion {
 	kept := d.world.PullsFor(puller)
 	if h := d.byPod[kept]; h != nil && h.standIn != "" && h.hold.Facts.PrePull != pullfirst.InQueue && d.world.Puller(kept) == puller {
 		return h
 	}
+	if r := d.rolloutOfPuller(puller); r != nil {
+		if pull := r.aheadPullOn(d.world.Pod(puller).Node); pull != nil && d.pullerOf(pull) == puller {
+			return pull
+		}
+	}
 	return nil
+}
+
+func (d *deletions) rolloutOfPuller(puller model.PodID) *heldRollout {
+	owner := d.world.PullsFor(puller)
+	if owner == model.None {
+		return nil
+	}
+	return d.rolloutOf(d.workloads.all[d.world.Pod(owner).Workload])
 }
 
 // showFailure sets what the status of a pre-pull pod says of an image. failure is nil if the node has the image.
@@ -168,7 +195,13 @@ func (d *deletions) showFailure(h *heldDeletion, image model.ImageID, failure *e
 	for _, f := range h.failures {
 		h.hold.Facts.PrePull = h.hold.Facts.PrePull.After(f.Class)
 	}
-	if h.hold.Facts.PrePull != before {
+	if failure != nil {
+		h.rollout.ahead.rule.Failed(d.now())
+	}
+	switch {
+	case h.isAhead && failure != nil:
+		d.endAheadPull(h)
+	case !h.isAhead && h.hold.Facts.PrePull != before:
 		h.rollout.changed = append(h.rollout.changed, h)
 	}
 }

@@ -47,7 +47,7 @@ func (d *deletions) chooseAmong(r *heldRollout, id model.PodID, risk pullfirst.R
 		lacks := slices.ContainsFunc(r.images, func(image model.ImageID) bool { return !d.world.Holds(t.Node, image) })
 		nodes = append(nodes, t.Node)
 		targets = append(targets, pullfirst.Target{
-			Has:      !lacks || planned[t.Node] > 0,
+			Has:      !lacks || planned[t.Node] > 0 || r.aheadPullOn(t.Node) != nil,
 			Siblings: t.Siblings + planned[t.Node],
 			Newer:    pullfirst.Succeeds(createdAt(node), createdAt(drained)),
 			Room:     node.Room - promised[t.Node],

@@ -42,6 +42,8 @@ type Cluster interface {
 	// SeparatedPods returns the pods in groups, each with its rules about other pods.
 	SeparatedPods() iter.Seq2[*inspect.SeparatedPods, iter.Seq[Pod]]
 	ImagesOf(core.GroupID) []engine.ImageUse
+	// ImagesFor is the same for a pod that does not exist yet.
+	ImagesFor(*corev1.Pod) []engine.ImageUse
 	// PullFailures is sorted by container.
 	PullFailures(core.PodID) []inspect.PullFailure
 }
@@ -54,6 +56,8 @@ type Queue interface {
 	BookStandIn(core.PodID)
 	// WithdrawStandIn also frees its quota, because it has sent no request.
 	WithdrawStandIn(core.PodID)
+	// WidenPrePulls lets that many nodes pull at once for a DaemonSet, if that is more than its rollout replaces at a time.
+	WidenPrePulls(daemonSet workload.Owner, nodes int)
 	// PlaceGatedPod sends a replacement to a node, if one is given, or makes it await its predecessor. It reports whether the pod
 	// waits, which a person can overrule.
 	PlaceGatedPod(id core.PodID, node core.NodeID, awaits bool) bool

@@ -55,7 +55,7 @@ func (t *Tracker) prepareNode(now time.Time, key heldKey, d *heldDeletion, kept 
 	d.target = next
 	d.pulls = d.replacement.pulls
 	facts := &d.hold.Facts
-	switch {
+	switch ahead := t.rollouts[key].ahead.progressFor(d); {
 	case next.node == "":
 		facts.PrePull = pullfirst.NoNode
 	case (facts.PrePull == pullfirst.Unresolved || key.drain) && t.isWarm(kept, d):
@@ -63,6 +63,8 @@ func (t *Tracker) prepareNode(now time.Time, key heldKey, d *heldDeletion, kept 
 		facts.PrePull = pullfirst.Succeeded
 	case movesOn:
 		t.retryPrePull(now, d, kept, t.marked[key][kept.ID()].mark)
+	case facts.PrePull == pullfirst.Unresolved && ahead != pullfirst.Unresolved:
+		facts.PrePull = ahead // the hold has no pod of its own, so it looks again in each reconcile
 	case facts.PrePull == pullfirst.Unresolved:
 		t.queuePrePull(now, d, kept, t.marked[key][kept.ID()].mark)
 	}
@@ -118,9 +120,8 @@ func (t *Tracker) recordRelease(now time.Time, rollout *heldRollout, d *heldDele
 	if !d.hold.Reserves() {
 		t.cancelPrePull(d)
 	}
-	if pod := kept.Object(); d.hold.PreparedNode() && d.target.node != "" && !d.target.onlyProves && !workload.IsPerNode(kept.Owner()) {
-		prepared := &preparedNode{node: d.target.node, predecessor: kept.ID(), name: pod.Name, revision: workload.RevisionOf(pod), requests: d.target.requests}
-		rollout.prepared = append(rollout.prepared, prepared)
+	if d.hold.PreparedNode() && d.target.node != "" && !d.target.onlyProves && !workload.IsPerNode(kept.Owner()) {
+		rollout.prepared = append(rollout.prepared, newPreparedNode(kept, d.target))
 	}
 }
 

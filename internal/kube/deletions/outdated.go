@@ -57,7 +57,7 @@ func (t *Tracker) markOutdatedPods(now time.Time, key heldKey, out *Result) {
 // addFirstMarks gives each outdated pod its first mark. That of a drain stays, and that of an earlier revision is removed first.
 func (t *Tracker) addFirstMarks(key heldKey, out *Result, first func(*corev1.Pod) MarkChange) {
 	for _, pod := range t.listUnmarkedPods(key) {
-		if pod.Annotations[v1alpha1.AnnotationDeletion] == "" {
+		if _, hasMark := t.keyOf[inspect.PodID(pod)]; !hasMark {
 			change := first(pod)
 			change.Pod = pod
 			out.Marks = append(out.Marks, change)
@@ -72,19 +72,26 @@ func (t *Tracker) listUnmarkedPods(key heldKey) (pods []*corev1.Pod) {
 		if marked := t.marked[key][id]; marked != nil && marked.mark.Revision == t.rollouts[key].revision {
 			continue
 		}
-		if pod := p.Object(); t.isOutdated(w, pod) && ruleset.MayBeKept(pod, w.Object) {
+		if pod := p.Object(); t.mayBeDeletedUnasked(w, pod) && ruleset.MayBeKept(pod, w.Object) {
 			pods = append(pods, pod)
 		}
 	}
 	return pods
 }
 
-// isOutdated leaves out the pods of a ReplicaSet that deletes none of them, or that asks for the deletion of all.
+// mayBeDeletedUnasked leaves out the outdated pods of a ReplicaSet that deletes none of them, or that asks for the deletion of all.
+func (t *Tracker) mayBeDeletedUnasked(w Workload, pod *corev1.Pod) bool {
+	if set := t.cluster.ReplicaSet(workload.ReplicaSetOf(pod)); set != nil && (set.Wanted == 0 || set.Live <= set.Wanted) {
+		return false
+	}
+	return t.isOutdated(w, pod)
+}
+
+// isOutdated reports whether the rollout of a Deployment or a StatefulSet is to replace a pod.
 func (t *Tracker) isOutdated(w Workload, pod *corev1.Pod) bool {
 	if replicated, is := workload.As[workload.Replicated](workload.AsRolledOut(w.Object, w.ReplicaSets)); is {
 		set := t.cluster.ReplicaSet(workload.ReplicaSetOf(pod))
-		deletesSome := set != nil && set.Wanted > 0 && set.Live > set.Wanted
-		return deletesSome && set.Template != nil && !replicated.HasTemplate(set.Template)
+		return set != nil && set.Template != nil && !replicated.HasTemplate(set.Template)
 	}
 	set, isOrdered := workload.As[workload.Ordered](w.Object)
 	return isOrdered && metav1.IsControlledBy(pod, w.Object) && set.WillUpdate(pod)

@@ -73,6 +73,7 @@ func (t *Tracker) adoptPrePullPod(d *heldDeletion, id core.PodID, pod *corev1.Po
 	t.cancelPrePull(d)
 	d.attempts++
 	d.hadPod = true
+	d.pullBegan = pod.CreationTimestamp.Time
 	d.prePullPod = id
 	d.pulls = ruleset.PullIdentity(&pod.Spec)
 	d.target.node = core.NodeID(cmp.Or(pod.Spec.NodeName, inspect.TargetOf(pod)))
@@ -87,6 +88,9 @@ func (t *Tracker) resetPrePull(d *heldDeletion) {
 
 // PreviewFor returns the replacement that a stand-in pulls for. It is zero for other pods.
 func (t *Tracker) PreviewFor(standIn core.PodID) ruleset.Preview {
+	if rollout, pull := t.aheadPullOf(standIn); pull != nil {
+		return rollout.ahead.replacement.preview
+	}
 	d := t.deletionOf(t.cluster.Pod(standIn))
 	if d == nil || d.replacement == nil {
 		return ruleset.Preview{}
@@ -110,28 +114,33 @@ func isDrainedOf(n *corev1.Node, kept *corev1.Pod) bool {
 
 // observePrePullPod updates the facts of a hold from the status of its pre-pull pod.
 func (t *Tracker) observePrePullPod(d *heldDeletion, pod *corev1.Pod) {
+	var failure *inspect.PullFailure
+	if d.hold.Facts.PrePull, failure = t.progressOf(pod, d.hold.Facts.PrePull); failure != nil {
+		d.failure = *failure
+	}
+}
+
+// progressOf returns how far a pre-pull pod is, and why it has failed if it has.
+func (t *Tracker) progressOf(pod *corev1.Pod, before pullfirst.PrePull) (pullfirst.PrePull, *inspect.PullFailure) {
+	tracked := t.cluster.Pod(inspect.PodID(pod))
 	switch {
 	case inspect.Started(pod):
-		d.hold.Facts.PrePull = pullfirst.Succeeded
-		return
+		return pullfirst.Succeeded, nil
 	case inspect.Finished(pod): // its kubelet rejected it, for example because the node has all the pods that it takes
-		d.hold.Facts.PrePull = pullfirst.Skipped
-		return
+		return pullfirst.Skipped, nil
+	case tracked == nil:
+		return before, nil
 	}
-	tracked := t.cluster.Pod(d.prePullPod)
-	if tracked == nil {
-		return
+	progress := pullfirst.Running
+	if before == pullfirst.Created && len(tracked.Announced().Started) == 0 {
+		progress = pullfirst.Created
 	}
-	if d.hold.Facts.PrePull != pullfirst.Created || len(tracked.Announced().Started) > 0 {
-		d.hold.Facts.PrePull = pullfirst.Running
-	}
-	for _, f := range t.cluster.PullFailures(d.prePullPod) {
-		d.hold.Facts.PrePull = d.hold.Facts.PrePull.After(f.Class)
-		if d.hold.Facts.PrePull == pullfirst.Failed {
-			d.failure = f
-			return
+	for _, f := range t.cluster.PullFailures(tracked.ID()) {
+		if progress = progress.After(f.Class); progress == pullfirst.Failed {
+			return progress, &f
 		}
 	}
+	return progress, nil
 }
 
 // ObservePulling records that a kubelet has reported a pull for a pod.
@@ -139,31 +148,39 @@ func (t *Tracker) ObservePulling(id core.PodID) {
 	if d := t.deletionOf(t.cluster.Pod(id)); d != nil && d.hold.Facts.PrePull == pullfirst.Created {
 		d.hold.Facts.PrePull = pullfirst.Running
 	}
+	if _, pull := t.aheadPullOf(id); pull != nil && pull.progress == pullfirst.Created {
+		pull.progress = pullfirst.Running
+	}
 }
 
 // ObserveCreation records the pod that was created for a released stand-in. It is nil if none can be created, and the deletion then rests
 // on the quota and on probes.
-//
-// The engine knows a pod by its UID, so the booking moves to a stand-in that has the UID of the real pod, until the cache shows that. The
-// pod also takes over as the trial of a circuit breaker.
 func (t *Tracker) ObserveCreation(now time.Time, standIn core.PodID, pod *corev1.Pod) {
-	before := t.cluster.Pod(standIn)
-	d := t.deletionOf(before)
-	if d == nil {
+	if rollout, pull := t.aheadPullOf(standIn); pull != nil {
+		t.observeAheadCreation(now, rollout, pull, pod)
 		return
 	}
-	if pod == nil {
+	switch d := t.deletionOf(t.cluster.Pod(standIn)); {
+	case d == nil:
+	case pod == nil:
 		d.hold.Facts.PrePull = pullfirst.Skipped
-		return
+	default:
+		d.prePullPod = t.bookCreatedPod(now, standIn, pod)
+		d.hadPod = true
+		d.pullBegan = now
+		d.hold.Facts.PrePull = pullfirst.Created
 	}
-	next := before.Object().DeepCopy()
+}
+
+// bookCreatedPod returns the ID of the pod that was created for a stand-in. The engine knows a pod by its UID, so the booking moves to
+// a stand-in that has the UID of the real pod, until the cache shows that. The pod also takes over as the trial of a circuit breaker.
+func (t *Tracker) bookCreatedPod(now time.Time, standIn core.PodID, pod *corev1.Pod) core.PodID {
+	next := t.cluster.Pod(standIn).Object().DeepCopy()
 	next.UID = pod.UID
 	t.queue.AddStandIn(now, next)
-	t.cancelPrePull(d)
-	d.hadPod = true
-	d.prePullPod = inspect.PodID(next)
-	d.hold.Facts.PrePull = pullfirst.Created
-	t.queue.BookStandIn(d.prePullPod)
+	t.withdrawIfStandIn(standIn)
+	t.queue.BookStandIn(inspect.PodID(next))
+	return inspect.PodID(next)
 }
 
 // NeedsProof reports whether the deletion of a stand-in must not pass on its quota alone, because its rollout's images are in doubt.
@@ -186,14 +203,21 @@ func (t *Tracker) WithdrawStandIn(standIn core.PodID) {
 	if d := t.deletionOf(t.cluster.Pod(standIn)); d != nil {
 		t.cancelPrePull(d)
 	}
+	if _, pull := t.aheadPullOf(standIn); pull != nil {
+		t.withdrawIfStandIn(standIn)
+	}
 }
 
 // cancelPrePull ends the pull for a deletion. A real pod stays known until it is deleted; see [Tracker.listSpentPods].
 func (t *Tracker) cancelPrePull(d *heldDeletion) {
-	if p := t.cluster.Pod(d.prePullPod); p != nil && inspect.IsStandIn(p.Object()) {
-		t.queue.WithdrawStandIn(d.prePullPod)
-	}
+	t.withdrawIfStandIn(d.prePullPod)
 	d.prePullPod = ""
+}
+
+func (t *Tracker) withdrawIfStandIn(id core.PodID) {
+	if p := t.cluster.Pod(id); p != nil && inspect.IsStandIn(p.Object()) {
+		t.queue.WithdrawStandIn(id)
+	}
 }
 
 // listSpentPods returns the pre-pull pods that have their images, or for which no deletion waits.

@@ -32,11 +32,13 @@ func (t *Tracker) advanceRollouts(now time.Time, out *Result) {
 			for _, d := range inspect.InOrder(rollout.deletions) {
 				t.cancelPrePull(d)
 			}
+			t.cancelAheadPulls(rollout)
 			*rollout = heldRollout{revision: revision, revisedAt: now, deletions: map[core.PodID]*heldDeletion{}}
 		}
 		rollout.digested = digested
 		t.advanceRollout(now, key, rollout, out)
 		if len(rollout.deletions)+len(t.marked[key]) == 0 && now.Sub(rollout.activeAt) > releasedFor {
+			t.cancelAheadPulls(rollout) // its marks go in the next reconcile
 			delete(t.rollouts, key)
 		}
 	}
@@ -62,6 +64,7 @@ func (t *Tracker) heldRevision(owner workload.Owner, rollout *heldRollout) (stri
 func (t *Tracker) advanceRollout(now time.Time, key heldKey, rollout *heldRollout, out *Result) {
 	w := t.cluster.Workload(key.Owner)
 	marked := t.marked[key]
+	t.syncAheadPulls(now, rollout, out)
 	var held []core.PodID
 	for id, p := range inspect.InOrder(marked) {
 		rollout.activeAt = now
@@ -84,6 +87,7 @@ func (t *Tracker) advanceRollout(now time.Time, key heldKey, rollout *heldRollou
 	t.advanceHolds(now, key, held, surplus, out)
 	t.advanceDaemonSet(now, key, out)
 	t.markOutdatedPods(now, key, out)
+	t.pullAhead(now, key, held, out)
 }
 
 // countSurplusPods returns [pullfirst.Rollout.Surplus], without the pods that are released already.

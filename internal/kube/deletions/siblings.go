@@ -2,6 +2,7 @@ package deletions
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -41,6 +42,19 @@ func (t *Tracker) listRestartingSiblings(held workload.Owner, since time.Time) (
 		}
 	}
 	return siblings
+}
+
+// takesTurns reports whether the deletions of a workload may have to wait for another workload of its owner. Only a hold can do that.
+func (t *Tracker) takesTurns(key heldKey) bool {
+	own, hasParent := parentOf(t.cluster.Workload(key.Owner).Object)
+	if !hasParent || t.rollouts[key].ahead.replacement == nil {
+		return false
+	}
+	children := t.childrenOf(own)
+	return len(children) > 1 && slices.ContainsFunc(children, func(child workload.Owner) bool {
+		rollout := t.rollouts[heldKey{Owner: child}]
+		return rollout != nil && rollout.late
+	})
 }
 
 func (t *Tracker) childrenOf(p parent) []workload.Owner {

@@ -29,6 +29,11 @@ type Tracker struct {
 	// prePullPods are the pods that pull first, by the kept pod that owns them. Those that have finished are among them.
 	prePullPods inspect.Index[core.PodID, core.PodID, packed.Ref]
 	keptFor     map[core.PodID]core.PodID // of the pre-pull pods
+	// pulled are the running pods whose mark says that their node has pulled ahead. They are not held, and so not among the marked ones.
+	pulled      inspect.Index[workload.Owner, core.PodID, *markedPod]
+	pulledOwner map[core.PodID]workload.Owner
+	// aheadPods are the pre-pull pods for which no deletion waits. They are not among prePullPods.
+	aheadPods map[core.PodID]packed.Ref
 	// gated are the pods that have our gate and may be replacements.
 	gated      inspect.Index[workload.Owner, core.PodID, bool]
 	gatedOwner map[core.PodID]workload.Owner
@@ -41,6 +46,8 @@ type Tracker struct {
 	waitingNodes map[core.NodeID]*waitingNode
 	wakes        map[workload.Owner]*wakeSchedule
 
+	// accounts is what the last decision has left of each account.
+	accounts []engine.View
 	// startedAt is the time of the first reconcile. An earlier leader may have released any deletion just before.
 	startedAt time.Time
 	// byParent is built at most once in a reconcile, and only if a workload with an owner is held.
@@ -55,10 +62,16 @@ type heldKey struct {
 
 // listKeys returns the sorted keys of all held deletions, or of all held evictions. Each has a rollout from then on.
 func (t *Tracker) listKeys(drain bool) []heldKey {
-	for key := range t.marked {
+	ensure := func(key heldKey) {
 		if t.rollouts[key] == nil {
 			t.rollouts[key] = &heldRollout{deletions: map[core.PodID]*heldDeletion{}}
 		}
+	}
+	for key := range t.marked {
+		ensure(key)
+	}
+	for owner := range t.pulled {
+		ensure(heldKey{Owner: owner})
 	}
 	owners := map[workload.Owner]bool{}
 	for key := range t.rollouts {
@@ -102,6 +115,7 @@ type heldRollout struct {
 	deletions map[core.PodID]*heldDeletion
 	// prepared has the nodes that wait for a replacement, the oldest first.
 	prepared []*preparedNode
+	ahead    pullsAhead
 	// overridden says that a person wants the rest of the rollout now.
 	overridden bool
 	together   bool      // see [pullfirst.Rollout.Together]
@@ -141,6 +155,8 @@ type heldDeletion struct {
 	prePullPod core.PodID
 	attempts   int  // how many stand-ins there were
 	hadPod     bool // one of them has become a real pod
+	// pullBegan is when that pod was created. It is zero again once its success has been counted for [pullfirst.Ahead].
+	pullBegan time.Time
 	// failure is the last pull that failed, or that a probe expects to.
 	failure inspect.PullFailure
 
@@ -223,9 +239,14 @@ type preparedNode struct {
 	requests    engine.Spare
 }
 
+func newPreparedNode(predecessor Pod, to target) *preparedNode {
+	pod := predecessor.Object()
+	return &preparedNode{node: to.node, predecessor: predecessor.ID(), name: pod.Name, revision: workload.RevisionOf(pod), requests: to.requests}
+}
+
 // deletionOf returns the held deletion that a pod pulls for, or nil.
 func (t *Tracker) deletionOf(prePullPod Pod) *heldDeletion {
-	if prePullPod == nil || prePullPod.PullsFor() == nil {
+	if prePullPod == nil || prePullPod.PullsFor() == nil || inspect.PullsAhead(prePullPod.Object()) {
 		return nil
 	}
 	if rollout := t.rollouts[keyOfPrePull(prePullPod)]; rollout != nil {

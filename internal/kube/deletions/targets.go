@@ -24,7 +24,7 @@ func (t *Tracker) targetFor(kept Pod, d *heldDeletion) target {
 	freed := engine.Spare{Pods: -len(t.prePullPods[kept.ID()])}
 	node := d.target.node
 	if d.target.onlyProves || t.capacityOn(m, node, freed) <= 0 || t.wasExcludedMeanwhile(m, d) {
-		node = t.chooseNode(m, d)
+		node = t.chooseNode(m, d.hold.Terms.Risk, d.replacement)
 	}
 	// An autoscaler adds a node only when the old pod is gone, and that will be like the old one if the selectors match it.
 	if node == "" && !d.hold.Terms.Drain && inspect.SelectsNode(&m.next.Spec, m.from.Object()) && (d.target.onlyProves || !t.workloadImagesOf(kept).hasAll(own, m.pulls)) {
@@ -34,11 +34,16 @@ func (t *Tracker) targetFor(kept Pod, d *heldDeletion) target {
 }
 
 func (t *Tracker) moveOf(kept Pod, d *heldDeletion) move {
-	m := newMove(kept, t.cluster.Node(kept.Announced().Node), d.replacement.preview.Pod)
-	if !d.hold.Terms.Drain {
-		m.rollsOut = true
-		m.rollingOut = t.cluster.Workload(kept.Owner())
+	if d.hold.Terms.Drain {
+		return newMove(kept, t.cluster.Node(kept.Announced().Node), d.replacement.preview.Pod)
 	}
+	return t.moveInRollout(kept, d.replacement)
+}
+
+func (t *Tracker) moveInRollout(old Pod, replacement *trackedReplacement) move {
+	m := newMove(old, t.cluster.Node(old.Announced().Node), replacement.preview.Pod)
+	m.rollsOut = true
+	m.rollingOut = t.cluster.Workload(old.Owner())
 	return m
 }
 
@@ -55,7 +60,7 @@ func (t *Tracker) alternativeFor(now time.Time, kept Pod, d *heldDeletion) (next
 		if onlyWarm && alwaysAsks || !d.hold.Terms.Drain && m.mayNeedOwnNode() {
 			return "", false
 		}
-		best := t.chooseNode(m, d)
+		best := t.chooseNode(m, d.hold.Terms.Risk, d.replacement)
 		return best, best != ""
 	})
 	if node == d.target.node {
@@ -88,7 +93,7 @@ func (t *Tracker) capacityOn(m move, id core.NodeID, promised engine.Spare) int 
 }
 
 // chooseNode finds the nodes that could take a replacement, and returns the one that [pullfirst.Move] chooses, if any.
-func (t *Tracker) chooseNode(m move, d *heldDeletion) core.NodeID {
+func (t *Tracker) chooseNode(m move, risk pullfirst.Risk, replacement *trackedReplacement) core.NodeID {
 	promised, planned := t.sumPromisedCapacity(m.kept)
 	siblings, total := t.countPodsByNode(m.kept, planned)
 	separated := inspect.SeparatedPodsOf(m.next)
@@ -96,7 +101,7 @@ func (t *Tracker) chooseNode(m move, d *heldDeletion) core.NodeID {
 	isBlocked := t.blockedBy(m.kept, m.asCreated())
 	avoidsOldPod := m.overlaps() && !m.mayNeedOwnNode()
 	images := t.workloadImagesOf(m.kept)
-	pulling := map[core.NodeID]bool{}
+	pulling := t.listAheadNodes(m)
 	for predecessor, node := range planned {
 		other := t.cluster.Pod(predecessor)
 		pulling[node] = pulling[node] || other != nil && other.Announced().Group == m.kept.Announced().Group
@@ -114,14 +119,14 @@ func (t *Tracker) chooseNode(m move, d *heldDeletion) core.NodeID {
 		return described, described.Own || described.Has || !estimate.IsBarred(n.Object(), t.cluster.SpareOn(id))
 	}
 	spreads := slices.ContainsFunc(separated.Rules, inspect.PodRule.SpreadsOverNodes)
-	rule := pullfirst.Move{Risk: d.hold.Terms.Risk, Siblings: total, Spreads: spreads, Relocates: m.relocates()}
+	rule := pullfirst.Move{Risk: risk, Siblings: total, Spreads: spreads, Relocates: m.relocates()}
 	if len(m.failedOn) > 0 {
 		rule.Risk = pullfirst.NodeFails
 	}
 	switch own, takes := describe(m.kept.Announced().Node, m.from); {
 	case takes && rule.Stays(own):
 		return m.kept.Announced().Node
-	case !takes && slices.Contains(d.replacement.searchedInVain, m.from.Announced().Zone):
+	case !takes && slices.Contains(replacement.searchedInVain, m.from.Announced().Zone):
 		return ""
 	}
 	var ids []core.NodeID
@@ -136,7 +141,7 @@ func (t *Tracker) chooseNode(m move, d *heldDeletion) core.NodeID {
 		return ids[best]
 	}
 	if len(m.failedOn) == 0 {
-		d.replacement.searchedInVain = append(d.replacement.searchedInVain, m.from.Announced().Zone)
+		replacement.searchedInVain = append(replacement.searchedInVain, m.from.Announced().Zone)
 	}
 	return ""
 }

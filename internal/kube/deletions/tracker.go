@@ -12,6 +12,7 @@ import (
 	"github.com/pullpace/pace/internal/packed"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/gate"
 )
 
@@ -24,6 +25,9 @@ func NewTracker(cluster Cluster, queue Queue) *Tracker {
 		keyOf:        map[core.PodID]heldKey{},
 		prePullPods:  inspect.Index[core.PodID, core.PodID, packed.Ref]{},
 		keptFor:      map[core.PodID]core.PodID{},
+		pulled:       inspect.Index[workload.Owner, core.PodID, *markedPod]{},
+		pulledOwner:  map[core.PodID]workload.Owner{},
+		aheadPods:    map[core.PodID]packed.Ref{},
 		gated:        inspect.Index[workload.Owner, core.PodID, bool]{},
 		gatedOwner:   map[core.PodID]workload.Owner{},
 		awaiting:     map[workload.Owner]bool{},
@@ -44,22 +48,32 @@ func (t *Tracker) Advance(now time.Time) Result {
 	t.advanceOnDeleteSets(now, &out)
 	t.advanceDrains(now, &out)
 	t.forgetUnwantedPreviews()
-	out.Spent = t.listSpentPods()
+	out.Spent = append(t.listSpentPods(), t.listSpentAheadPods()...)
 	t.advanceReplacements(now, &out)
 	t.wakeReplicaSets(now, &out)
 	return out
 }
+
+// ObserveAccounts records the accounts as a decision has left them.
+func (t *Tracker) ObserveAccounts(accounts []engine.View) { t.accounts = accounts }
 
 // ObservePod records a pod that has a mark, pulls for a kept pod or may be a replacement.
 func (t *Tracker) ObservePod(ref packed.Ref) {
 	id := core.PodID(ref.Key())
 	t.ForgetPod(id)
 	switch p := ref.Unpack(); {
+	case inspect.PullsAhead(p):
+		t.aheadPods[id] = ref
 	case inspect.PullsFirst(p):
 		t.keptFor[id] = inspect.KeptPodOf(p)
 		t.prePullPods.Note(inspect.KeptPodOf(p), id, ref, true)
 	case p.Annotations[v1alpha1.AnnotationDeletion] != "":
 		marked := markedPodOf(ref, p)
+		if marked.mark.State == v1alpha1.DeletionPulled && !marked.terminating { // once it exits, it is in the way of its replacement like a released pod
+			t.pulledOwner[id] = workload.OwnerOf(p)
+			t.pulled.Note(t.pulledOwner[id], id, marked, true)
+			return
+		}
 		t.keyOf[id] = heldKey{Owner: workload.OwnerOf(p), drain: marked.mark.Drains()}
 		t.marked.Note(t.keyOf[id], id, marked, true)
 	case gate.Gated(p):
@@ -90,6 +104,11 @@ func (t *Tracker) ForgetPod(id core.PodID) {
 		t.marked.Note(key, id, nil, false)
 		delete(t.keyOf, id)
 	}
+	if owner, known := t.pulledOwner[id]; known {
+		t.pulled.Note(owner, id, nil, false)
+		delete(t.pulledOwner, id)
+	}
+	delete(t.aheadPods, id)
 	if kept, known := t.keptFor[id]; known {
 		t.prePullPods.Note(kept, id, nil, false)
 		delete(t.keptFor, id)

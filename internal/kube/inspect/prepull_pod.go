@@ -26,6 +26,11 @@ const standInUID = "stand-in"
 // IsStandIn reports whether a pod stands for the pull of a held deletion, and does not exist in the cluster.
 func IsStandIn(p *corev1.Pod) bool { return p.UID == standInUID }
 
+// StandInFor returns the ID of the stand-in for which a pre-pull pod was created.
+func StandInFor(p *corev1.Pod) core.PodID {
+	return PodID(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: p.Namespace, Name: p.Name, UID: standInUID}})
+}
+
 // PullStandIn returns the stand-in that pulls the images of a replacement to a node.
 func PullStandIn(kept *corev1.Pod, next *corev1.PodSpec, mark v1alpha1.DeletionMark, until time.Time, attempt int) *corev1.Pod {
 	var images []string
@@ -63,6 +68,21 @@ func PullStandIn(kept *corev1.Pod, next *corev1.PodSpec, mark v1alpha1.DeletionM
 	pod.Spec.SchedulingGates = []corev1.PodSchedulingGate{{Name: v1alpha1.Gate}}
 	gate.MarkHeld(pod, until)
 	return pod
+}
+
+// aheadValue is that of [v1alpha1.LabelPullsFirst] on a pod for which no deletion waits.
+const aheadValue = "ahead"
+
+// AheadStandIn is [PullStandIn] for a node that pulls ahead. The pod belongs to any outdated pod of the rollout.
+func AheadStandIn(outdated *corev1.Pod, next *corev1.PodSpec, mark v1alpha1.DeletionMark, until time.Time) *corev1.Pod {
+	pod := PullStandIn(outdated, next, mark, until, 0) // the attempts of a hold count from 1
+	pod.Labels[v1alpha1.LabelPullsFirst] = aheadValue
+	return pod
+}
+
+// PullsAhead reports whether a pod is such a stand-in, or the pod that was created for one.
+func PullsAhead(p *corev1.Pod) bool {
+	return PullsFirst(p) && p.Labels[v1alpha1.LabelPullsFirst] == aheadValue
 }
 
 // PrePullPod returns the pod to create for a stand-in that was released. It names its node, because it requests nothing and must also

@@ -50,6 +50,8 @@ type Replacement struct {
 	MaxHold time.Duration
 	// Paused says that a person paused the workload, and Waves that the policy limits how many nodes pull at once.
 	Paused, Waves bool
+	// WaveSize is waves.size, or 0.
+	WaveSize int
 }
 
 // isPartOfRollout reports whether a deletion comes from the user that rolls out the workload.
@@ -131,6 +133,7 @@ func (r *Rules) NextPod(object client.Object, namespace *corev1.Namespace, sibli
 		MaxHold:  policy.Spec.HoldFor(policy.ClassOf(sibling)),
 		Paused:   object.GetAnnotations()[v1alpha1.AnnotationPaused] != "",
 		Waves:    engine.NeedsGate(&group),
+		WaveSize: group.Waves.Size,
 	}
 	return next, next.When != v1alpha1.PullFirstNever
 }

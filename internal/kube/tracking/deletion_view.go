@@ -25,6 +25,7 @@ type deletionView struct {
 	groups       *groupState
 	workloads    *workloadState
 	policies     *policyState
+	accounts     *accountTracker
 	capacity     *capacityTracker
 	failures     *failureTracker
 	groupTracker *groupTracker
@@ -93,6 +94,11 @@ func (v *deletionView) ImagesOf(id core.GroupID) []engine.ImageUse {
 	return v.groups.byID[id].announced.Images
 }
 
+func (v *deletionView) ImagesFor(pod *corev1.Pod) []engine.ImageUse {
+	uses, _ := v.accounts.imageUses(&pod.Spec, v.pods.namespace(pod.Namespace).labels)
+	return uses
+}
+
 func (v *deletionView) PullFailures(id core.PodID) (failures []inspect.PullFailure) {
 	for _, f := range inspect.InOrder(v.failures.failuresIn(v.pods.byID[id])) {
 		failures = append(failures, f.PullFailure)
@@ -116,6 +122,13 @@ func (v *deletionView) BookStandIn(id core.PodID) {
 func (v *deletionView) WithdrawStandIn(id core.PodID) {
 	v.events.emit(engine.Event{Withdrawn: id})
 	v.podTracker.removePod(id)
+}
+
+func (v *deletionView) WidenPrePulls(owner workload.Owner, nodes int) {
+	if w := v.workloads.byOwner[owner]; w != nil && w.prePullsAtOnce != nodes {
+		w.prePullsAtOnce = nodes
+		v.groupTracker.updateGroups(owner)
+	}
 }
 
 func (v *deletionView) PlaceGatedPod(id core.PodID, node core.NodeID, awaits bool) bool {

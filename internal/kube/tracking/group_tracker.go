@@ -303,7 +303,7 @@ func (t *groupTracker) currentGroup(g *trackedGroup) engine.Group {
 	next.Owner.Superseded = false
 	next.Owner.NeverPack = w.neverPack || inspect.ForbidsPacking(g.anyPod().object().Annotations)
 	if set, isPerNode := workload.As[workload.PerNode](w.set); isPerNode && next.PullsFirst {
-		next.AtOnce = set.AtOnce()
+		next.AtOnce = max(set.AtOnce(), w.prePullsAtOnce)
 	}
 	if set, isOrdered := workload.As[workload.Ordered](w.set); isOrdered && !next.PullsFirst {
 		next.Owner.Superseded = set.HasLeftRevision(g.anyPod().object()) && ruleset.HoldsDeletions(t.policies.rules, w.set, t.pods.namespace(w.set.GetNamespace()).object)

@@ -162,7 +162,7 @@ func NewTracker() *Tracker {
 	}
 	view := &deletionView{
 		events: t.events, nodes: t.nodes, pods: t.pods, groups: t.groups, workloads: t.workloads, policies: t.policies,
-		capacity: t.capacity, failures: t.failures, groupTracker: t.groupTracker, podTracker: t.podTracker,
+		accounts: t.accounts, capacity: t.capacity, failures: t.failures, groupTracker: t.groupTracker, podTracker: t.podTracker,
 	}
 	t.deletions = deletions.NewTracker(view, view)
 	t.steps.progress = t.workloads.stepProgress

@@ -17,6 +17,9 @@ func (t *Tracker) Deletions(now time.Time) (deletions.Result, []engine.Event) {
 	return result, t.events.take()
 }
 
+// AccountsDecided is [deletions.Tracker.ObserveAccounts].
+func (t *Tracker) AccountsDecided(accounts []engine.View) { t.deletions.ObserveAccounts(accounts) }
+
 // Previewed is [deletions.Tracker.ObservePreview].
 func (t *Tracker) Previewed(now time.Time, key ruleset.ReplacementKey, preview ruleset.Preview) {
 	t.deletions.ObservePreview(now, key, preview)

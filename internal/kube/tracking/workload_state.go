@@ -53,6 +53,8 @@ type trackedWorkload struct {
 
 	// templates are those of set.
 	templates templateHistory
+	// prePullsAtOnce is that of [deletions.Queue.WidenPrePulls].
+	prePullsAtOnce int
 }
 
 // object returns the Deployment or the set, or nil.

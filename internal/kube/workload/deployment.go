@@ -30,7 +30,10 @@ func deploymentAdapter() adapter {
 
 type deployment struct{ object *appsv1.Deployment }
 
-var _ Replicated = deployment{}
+var (
+	_ Replicated = deployment{}
+	_ Stepwise   = deployment{}
+)
 
 func (d deployment) Template() (*corev1.PodTemplateSpec, int) {
 	return &d.object.Spec.Template, int(d.Counts().Wanted)
@@ -46,6 +49,19 @@ func (d deployment) Order() Order {
 		return DeletesBefore
 	}
 	return CreatesFirst
+}
+
+func (d deployment) StepSize() int {
+	if d.Order() != DeletesBefore || d.Recreates() || d.object.Spec.Paused {
+		return 0
+	}
+	_, unavailable := Bounds(d.object)
+	return max(int(unavailable), 1)
+}
+
+// CompareTurns puts newer pods first, as a ReplicaSet does among pods that are otherwise equal.
+func (d deployment) CompareTurns(a, b *corev1.Pod) int {
+	return b.CreationTimestamp.Compare(a.CreationTimestamp.Time)
 }
 
 func (d deployment) Counts() Counts {

@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -25,7 +26,10 @@ func statefulSetAdapter() adapter {
 
 type statefulSet struct{ object *appsv1.StatefulSet }
 
-var _ Ordered = statefulSet{}
+var (
+	_ Ordered  = statefulSet{}
+	_ Stepwise = statefulSet{}
+)
 
 func (s statefulSet) Template() (*corev1.PodTemplateSpec, int) {
 	return &s.object.Spec.Template, s.replicas()
@@ -64,6 +68,20 @@ func (s statefulSet) Recreates() bool {
 // DeletesUnreadyPods assumes the feature gate MaxUnavailableStatefulSet, which is on by default since Kubernetes 1.37.
 func (s statefulSet) DeletesUnreadyPods() bool {
 	return s.object.Spec.PodManagementPolicy == appsv1.ParallelPodManagement && s.Order() == DeletesBefore && !s.Recreates()
+}
+
+func (s statefulSet) StepSize() int {
+	if s.Order() != DeletesBefore || s.Recreates() {
+		return 0
+	}
+	allowed, _ := intstr.GetScaledValueFromIntOrPercent(s.rollingUpdate().MaxUnavailable, s.replicas(), false) // 0 with an error
+	return max(allowed, 1)
+}
+
+func (s statefulSet) CompareTurns(a, b *corev1.Pod) int {
+	ofA, _ := s.indexOf(a)
+	ofB, _ := s.indexOf(b)
+	return cmp.Compare(ofB, ofA)
 }
 
 func (s statefulSet) Counts() Counts {

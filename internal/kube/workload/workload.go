@@ -77,6 +77,16 @@ type Ordered interface {
 	UndoesRollout() bool
 }
 
+// Stepwise is a Rolling workload whose controller asks for the deletion of a pod only when its turn has come.
+type Stepwise interface {
+	Rolling
+	// StepSize returns how many pods it deletes before their replacements run. It is 0 if it surges, is paused, deletes all pods at once,
+	// or leaves that to others.
+	StepSize() int
+	// CompareTurns sorts outdated pods in the order in which they will probably go.
+	CompareTurns(a, b *corev1.Pod) int
+}
+
 // PerNode is a Set with one pod on each node.
 type PerNode interface {
 	Set

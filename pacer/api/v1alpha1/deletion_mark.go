@@ -20,6 +20,8 @@ const (
 	DeletionFailing DeletionState = "Failing"
 	// DeletionReleased says that the deletion passes.
 	DeletionReleased DeletionState = "Released"
+	// DeletionPulled is no hold. It says that the pod's node has pulled ahead, so that its deletion need not wait for a download.
+	DeletionPulled DeletionState = "Pulled"
 )
 
 // DeletionMark is the value of AnnotationDeletion. The webhook writes it before it denies a deletion, and the controller keeps it
@@ -30,7 +32,7 @@ type DeletionMark struct {
 	// Revision identifies the pod template of the replacement. The mark says nothing about a deletion for another template. For a
 	// held eviction it is DrainRevision.
 	Revision string `json:"revision"`
-	// Since is when the deletion was first denied.
+	// Since is when the deletion was first denied, or when the pod was marked without a denial.
 	Since time.Time     `json:"since"`
 	State DeletionState `json:"state"`
 	// Risk says why the webhook held the deletion, such as QuotaShort.
@@ -39,6 +41,9 @@ type DeletionMark struct {
 	Images []AdmittedImage `json:"images,omitempty"`
 	// Node pulls for the replacement. It is empty until the controller has chosen one.
 	Node string `json:"node,omitempty"`
+	// Pulls identifies the images and credentials with which the node has pulled ahead. It is set only in the state Pulled. Empty:
+	// the replacement may go to another node.
+	Pulls string `json:"pulls,omitempty"`
 	// Failure is the pull that fails there.
 	Failure FailedPull `json:"failure,omitzero"`
 	// Reason says why the deletion was released. In the state Failing, it is NotPrePulled, ReplacementRejected or empty. In the

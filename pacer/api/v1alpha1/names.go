@@ -45,7 +45,8 @@ const (
 	// LabelPrePull names the PrePull for which a pod brings images.
 	LabelPrePull = "pullpace.dev/pre-pull"
 
-	// LabelPullsFirst with the value "true" is on a pod that pulls for the replacement of the pod that owns it.
+	// LabelPullsFirst is on a pod that pulls for the replacement of the pod that owns it. Its value is "true" if the deletion of that
+	// pod is held, and "ahead" if its turn has not come yet.
 	LabelPullsFirst = "pullpace.dev/pulls-first"
 
 	// AnnotationPack with the value AnnotationPackNever, on a workload or its pod template, keeps Pace from putting two of its
@@ -55,7 +56,7 @@ const (
 	// AnnotationPullFirst on a workload overrides pullFirst.rollouts of its PacePolicy. With the value Never, on a workload or a
 	// node, it also turns pullFirst.drains off.
 	AnnotationPullFirst = "pullpace.dev/pull-first"
-	// AnnotationDeletion is on a running pod whose deletion is held, or was released a moment ago. Its value is a DeletionMark.
+	// AnnotationDeletion is on a running pod whose deletion is held or released, or whose node has pulled ahead. Its value is a DeletionMark.
 	AnnotationDeletion = "pullpace.dev/deletion"
 	// AnnotationSeen says that the webhook saw a pod.
 	AnnotationSeen = "pullpace.dev/seen"

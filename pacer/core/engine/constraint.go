@@ -68,7 +68,7 @@ func (r Request) Pulls() []AccountPulls {
 				return
 			}
 		}
-		out = append(out, AccountPulls{Usage: Usage{r.turn, a}, Pulls: pulls})
+		out = append(out, AccountPulls{Usage: Usage{turn: r.turn, state: a}, Pulls: pulls})
 	})
 	return out
 }
@@ -83,6 +83,8 @@ type AccountPulls struct {
 type Usage struct {
 	turn  *turn
 	state *accountState
+	// ignoredPods is how many of the waiting pods do not count against the headroom.
+	ignoredPods int
 }
 
 // Account returns the account. Callers must not change it.

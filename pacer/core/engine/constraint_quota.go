@@ -71,7 +71,7 @@ func (quotaConstraint) Reserve(r Request) {
 func (quotaConstraint) Headroom(u Usage) core.Units {
 	a := u.state
 	switch free := u.turn.snapshot.free(a, core.ClassNodeCritical); {
-	case a.account.Paused || a.podsAhead > 0 || a.opened:
+	case a.account.Paused || a.podsAhead > u.ignoredPods || a.opened:
 		return 0
 	case a.unlimited:
 		return free

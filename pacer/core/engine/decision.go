@@ -167,6 +167,8 @@ type View struct {
 	// Headroom is how many units new pods may cost that start without a turn, because the limit is far. Zero while
 	// anything waits for the account, or pulls fail. It is in no trace.
 	Headroom core.Units `json:"-"`
+	// Unclaimed is the same for the pulls that rollouts make ahead. Their pre-pulls that only wait for a wave do not lower it.
+	Unclaimed core.Units `json:"-"`
 	// Breaker says whether failing pulls paused it, why and until when.
 	Breaker feedback.View `json:"breaker"`
 	// Learned is what was measured of a registry that states no rate limit; nil: nothing, it keeps up.

@@ -330,8 +330,7 @@ type Group struct {
 	// PullsFirst says that the pinned pods stand for held deletions. Each pulls the images of a running pod's replacement, so
 	// it waits in the class of its workload.
 	PullsFirst bool `json:"pullsFirst,omitempty"`
-	// AtOnce is how many pods the rollout of such a group replaces at a time; 0: any number. No more of its nodes pull at once,
-	// unless Waves has a size.
+	// AtOnce is how many nodes of such a group may pull at once, unless Waves has a size; 0: any number.
 	AtOnce int         `json:"atOnce,omitempty"`
 	Images []ImageUse  `json:"images"` // the distinct images of a pod, init containers first
 	Pool   core.PoolID `json:"pool"`

@@ -59,7 +59,11 @@ func (x explainer) tellAccounts() {
 			Demand:   a.demand.Held,
 			Paused:   a.account.Paused,
 			Learned:  a.learned,
-			Headroom: x.constraints.headroom(Usage{t, a}),
+			Headroom: x.constraints.headroom(Usage{turn: t, state: a}),
+		}
+		view.Unclaimed = view.Headroom
+		if a.prePullsInWaves > 0 {
+			view.Unclaimed = x.constraints.headroom(Usage{turn: t, state: a, ignoredPods: a.prePullsInWaves})
 		}
 		view.StartRate = a.account.measuredStartRate(t.now)
 		view.Forecast = a.forecast
@@ -226,6 +230,9 @@ func (x explainer) tellHolds() {
 		}
 		for _, a := range c.accounts {
 			a.podsAhead += c.stillHeld
+			if c.group.PullsFirst && (c.reason == core.WaveFull || c.reason == core.Canary) {
+				a.prePullsInWaves += c.stillHeld
+			}
 			mayDrip := a.needsTrying() || c.group.Pinned || c.group.holdsEnded(t.now)
 			if mayDrip && a.account.nextDrip.After(t.now) {
 				t.wakeAt(a.account.nextDrip)

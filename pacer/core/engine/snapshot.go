@@ -108,6 +108,8 @@ type accountState struct {
 	podsAhead  int         // how many of the pods looked at so far wait for it
 	unitsAhead core.Units  // what they may cost, with the pods that are still to come with them
 	forecast   quota.Range // when the last of them starts
+	// prePullsInWaves is how many of those pods are pre-pulls that only wait for other nodes of their rollout.
+	prePullsInWaves int
 }
 
 // allowance is what a class may spend now, and the most that it ever may.

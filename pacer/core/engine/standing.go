@@ -31,6 +31,7 @@ type standingDecision struct {
 type accountQueue struct {
 	awaited  bool
 	pods     int
+	inWaves  int
 	demand   quota.Demand
 	ofPods   supply.Demand
 	forecast quota.Range
@@ -70,6 +71,7 @@ func (s *standingDecision) begin(t *turn, b *breakers) {
 		s.queues = append(s.queues, accountQueue{
 			awaited:   a.awaited,
 			pods:      a.podsAhead,
+			inWaves:   a.prePullsInWaves,
 			demand:    a.demand,
 			ofPods:    a.ofPods,
 			forecast:  a.forecast,
@@ -90,6 +92,7 @@ func (s *standingDecision) resume(t *turn, b *breakers) bool {
 		a := &t.snapshot.accounts[i]
 		a.awaited = q.awaited
 		a.podsAhead = q.pods
+		a.prePullsInWaves = q.inWaves
 		a.demand = q.demand
 		a.ofPods = q.ofPods
 		a.forecast = q.forecast

@@ -23,7 +23,7 @@ func (s *side) leftovers(ctx context.Context) (names []string, err error) {
 	pods, _ := s.cache.List(labels.Everything()) // a cache returns no error
 	for _, p := range pods {
 		mark, _ := gate.DeletionOf(p)
-		holdsNothing := inspect.PullsFirst(p) || mark.State == v1alpha1.DeletionReleased && !gate.Kept(p)
+		holdsNothing := inspect.PullsFirst(p) || (mark.State == v1alpha1.DeletionReleased || mark.State == v1alpha1.DeletionPulled) && !gate.Kept(p)
 		if stage.Touched(p) && p.DeletionTimestamp == nil && (tidies || !holdsNothing) {
 			names = append(names, "Pod/"+p.Name)
 		}

@@ -1,0 +1,228 @@
+package deletions
+
+import (
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/ruleset"
+	"github.com/pullpace/pace/internal/kube/workload"
+	"github.com/pullpace/pace/internal/pullfirst"
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine"
+)
+
+// Once one node has pulled for a rollout, [pullfirst.Ahead] lets others pull before their pods' turn has come. A DaemonSet has asked
+// for the deletion of all its pods, so their holds only get a wider wave. The pods of a [workload.Stepwise] are not held yet. Their nodes get
+// pre-pull pods of their own, and the pods then get a mark with which the webhook lets their deletion pass at once.
+//
+// A new leader knows none of this. It removes those pods and marks, and begins again with the next held deletion.
+
+// pullsAhead is what a rollout has pulled ahead. Its zero value is ready.
+type pullsAhead struct {
+	rule pullfirst.Ahead
+	// replacement is that of the last hold whose node had the images. nil: there was none. It needs no further dry runs, because the
+	// webhook compares the mark with a dry run of its own.
+	replacement *trackedReplacement
+	// pulls has the nodes that pull ahead or have tried, and those that have pulled for a hold.
+	pulls map[core.NodeID]*aheadPull
+	// vacated has the nodes whose pods were replaced elsewhere because they blocked their nodes. The next replacements will go there.
+	vacated []core.NodeID
+	// findsOtherNode says that a pod which blocks its node has found another. Only its hold can choose among those in time.
+	findsOtherNode bool
+	// passing has the pods whose deletion passes without a hold, each with the node for its replacement.
+	passing map[core.PodID]*preparedNode
+}
+
+// outdatedPod is a pod whose replacement fits on its node.
+type outdatedPod struct {
+	object *corev1.Pod
+	move   move
+}
+
+func (p outdatedPod) node() core.NodeID { return p.move.kept.Announced().Node }
+
+// pullAhead follows the transition of the holds. held has the pods that were held before it.
+func (t *Tracker) pullAhead(now time.Time, key heldKey, held []core.PodID, out *Result) {
+	rollout := t.rollouts[key]
+	for _, id := range held {
+		t.learnFromHold(now, rollout, rollout.deletions[id], t.cluster.Pod(id))
+	}
+	if workload.IsPerNode(key.Owner) {
+		t.widenDaemonSet(key, held)
+		return
+	}
+	t.prepareForPassedPods(now, rollout)
+	if rollout.ahead.replacement != nil && !workload.CountsOf(t.cluster.Workload(key.Owner).Object).Observed {
+		return // the status does not tell yet which pods are outdated
+	}
+	pods, load := t.listOutdatedPods(key)
+	warm := t.warmNodesFor(rollout, pods)
+	t.startAheadPulls(now, rollout, pods, warm, load)
+	if rollout.firstFailing() != nil || t.takesTurns(key) {
+		pods = nil
+	}
+	t.markPulledPods(now, key, pods, warm, out)
+}
+
+// learnFromHold counts the pre-pull of a hold for or against pulling ahead.
+func (t *Tracker) learnFromHold(now time.Time, rollout *heldRollout, d *heldDeletion, kept Pod) {
+	a := &rollout.ahead
+	facts := d.hold.Facts
+	if facts.PrePull == pullfirst.RateLimited || d.fails() {
+		a.rule.Failed(now)
+	}
+	if facts.PrePull != pullfirst.Succeeded || facts.Rejected || d.replacement == nil || d.replacement.preview.Guessed {
+		return
+	}
+	if a.replacement == nil || a.replacement.pulls != d.replacement.pulls {
+		t.cancelAheadPulls(rollout)
+		a.pulls = map[core.NodeID]*aheadPull{}
+	}
+	a.replacement = new(*d.replacement)
+	if !d.pullBegan.IsZero() {
+		a.rule.Pulled(now, d.pullBegan)
+		d.pullBegan = time.Time{}
+		if !workload.IsPerNode(kept.Owner()) {
+			t.endAheadPull(now, a, d.target.node, pullfirst.Succeeded)
+		}
+	}
+	if own := kept.Announced().Node; !d.isHeld() && d.target.node != own && t.cluster.Node(own) != nil {
+		if m := t.moveOf(kept, d); t.fitsOwnNode(m) && t.blocksOwnNode(m) {
+			a.vacated = append(a.vacated, own)
+			a.findsOtherNode = true
+		}
+	}
+}
+
+func (t *Tracker) widenDaemonSet(key heldKey, held []core.PodID) {
+	rollout := t.rollouts[key]
+	set, exists := workload.As[workload.PerNode](t.cluster.Workload(key.Owner).Object)
+	nodes := 0
+	if exists && len(held) > 0 && rollout.ahead.replacement != nil {
+		load := pullfirst.Load{AtOnce: set.AtOnce(), Pulling: rollout.countPullingNodes(), Spare: t.countSparePulls(rollout, t.cluster.Pod(held[0]))}
+		if places := rollout.ahead.rule.Places(load); places > 0 {
+			nodes = load.Pulling + places
+		}
+	}
+	t.queue.WidenPrePulls(key.Owner, nodes)
+}
+
+func (t *Tracker) countSparePulls(rollout *heldRollout, old Pod) int {
+	next := t.cluster.ImagesFor(rollout.ahead.replacement.preview.Pod)
+	return pullfirst.SparePulls(next, t.cluster.ImagesOf(old.Announced().Group), t.accounts)
+}
+
+// countPullingNodes is [pullfirst.Load.Pulling].
+func (r *heldRollout) countPullingNodes() int {
+	forHolds := countFunc(r.deletions, func(d *heldDeletion) bool { return d.prePullPod != "" && d.hold.Facts.PrePull.HasPod() })
+	return forHolds + countFunc(r.ahead.pulls, func(p *aheadPull) bool { return p.progress.HasPod() })
+}
+
+// listOutdatedPods returns the pods for which nodes may pull ahead, in the order in which they will go, and the limits for those pulls.
+func (t *Tracker) listOutdatedPods(key heldKey) (pods []outdatedPod, load pullfirst.Load) {
+	rollout := t.rollouts[key]
+	w := t.cluster.Workload(key.Owner)
+	stepwise, isStepwise := workload.As[workload.Stepwise](workload.AsRolledOut(w.Object, w.ReplicaSets))
+	if rollout.ahead.replacement == nil || !isStepwise {
+		return nil, load
+	}
+	// The status counts a new pod before its predecessor has gone.
+	if counts := stepwise.Counts(); counts.Updated >= counts.Wanted && len(t.pulled[key.Owner])+len(t.marked[key]) == 0 {
+		return nil, load
+	}
+	terms, _ := t.cluster.Rules().NextPod(w.Object, t.cluster.Namespace(key.Namespace), rollout.ahead.replacement.preview.Pod)
+	load = pullfirst.Load{AtOnce: stepwise.StepSize(), Wave: terms.WaveSize, Pulling: rollout.countPullingNodes()}
+	if load.AtOnce == 0 || terms.Paused || rollout.overridden {
+		return nil, load
+	}
+	for id, p := range inspect.InOrder(t.runningPods(key.Owner)) {
+		d := rollout.deletions[id]
+		pod := p.Object()
+		if d != nil && !d.isHeld() || t.cluster.Node(p.Announced().Node) == nil || !t.isOutdated(w, pod) || !ruleset.MayBeKept(pod, w.Object) {
+			continue
+		}
+		if m := t.moveInRollout(p, rollout.ahead.replacement); t.fitsOwnNode(m) {
+			pods = append(pods, outdatedPod{object: pod, move: m})
+		}
+	}
+	slices.SortStableFunc(pods, func(a, b outdatedPod) int { return stepwise.CompareTurns(a.object, b.object) })
+	return pods, load
+}
+
+// warmNodesFor returns a test for the nodes on which a replacement needs no download.
+func (t *Tracker) warmNodesFor(rollout *heldRollout, pods []outdatedPod) func(core.NodeID) bool {
+	if len(pods) == 0 {
+		return func(core.NodeID) bool { return false }
+	}
+	a := &rollout.ahead
+	first := pods[0]
+	images := t.workloadImagesOf(first.move.kept)
+	return func(node core.NodeID) bool {
+		if pull := a.pulls[node]; pull != nil && pull.progress == pullfirst.Succeeded {
+			return true
+		}
+		// A kubelet that checks pull secrets must see them once. With imagePullPolicy Always, the hold's own pre-pull does that.
+		return images.hasAll(node, first.move.pulls) &&
+			(a.replacement.alwaysAsks() || !ruleset.AsksRegistry(&first.move.next.Spec, first.object, t.cluster.Node(node).Object()))
+	}
+}
+
+// markPulledPods marks those of some pods whose nodes are warm, and removes that mark from all others.
+func (t *Tracker) markPulledPods(now time.Time, key heldKey, pods []outdatedPod, isWarm func(core.NodeID) bool, out *Result) {
+	rollout := t.rollouts[key]
+	a := &rollout.ahead
+	pods = slices.DeleteFunc(pods, func(p outdatedPod) bool { return t.keyOf[p.move.kept.ID()] != heldKey{} || !isWarm(p.node()) })
+	if i := slices.IndexFunc(pods, func(p outdatedPod) bool { return t.blocksOwnNode(p.move) }); i >= 0 && !a.findsOtherNode {
+		a.findsOtherNode = t.chooseNode(pods[i].move, pullfirst.Always, new(*a.replacement)) != pods[i].node()
+	}
+	a.passing = map[core.PodID]*preparedNode{}
+	settled := map[core.PodID]bool{}
+	for _, change := range out.Marks {
+		settled[inspect.PodID(change.Pod)] = true
+	}
+	for _, p := range pods {
+		id := p.move.kept.ID()
+		mark := v1alpha1.DeletionMark{Revision: rollout.revision, Since: now.UTC().Truncate(time.Second), State: v1alpha1.DeletionPulled}
+		// Where a spread constraint lets the replacement go depends on the pods that are replaced before it.
+		spreads := slices.ContainsFunc(inspect.SeparatedPodsOf(p.move.next).Rules, inspect.PodRule.IsSpread)
+		if !spreads && !(a.findsOtherNode && t.blocksOwnNode(p.move)) {
+			mark.Pulls = inspect.Digest(a.replacement.pulls)
+			a.passing[id] = newPreparedNode(p.move.kept, target{node: p.node(), requests: p.move.requestsOn(p.node())})
+		}
+		if has := t.pulled[key.Owner][id]; !settled[id] && (has == nil || has.mark.Revision != mark.Revision || has.mark.Pulls != mark.Pulls) {
+			out.Marks = append(out.Marks, MarkChange{Pod: p.object, Mark: mark})
+		}
+		settled[id] = true
+	}
+	for id, p := range inspect.InOrder(t.pulled[key.Owner]) {
+		if !settled[id] {
+			out.Marks = append(out.Marks, MarkChange{Pod: p.ref.Unpack()})
+		}
+	}
+}
+
+// prepareForPassedPods keeps the nodes of the pods that were deleted without a hold for their replacements.
+func (t *Tracker) prepareForPassedPods(now time.Time, rollout *heldRollout) {
+	for id, prepared := range inspect.InOrder(rollout.ahead.passing) {
+		if p := t.cluster.Pod(id); p == nil || p.Announced().Terminating {
+			rollout.prepared = append(rollout.prepared, prepared)
+			rollout.releasedAt = now
+			rollout.activeAt = now
+			delete(rollout.ahead.passing, id)
+		}
+	}
+}
+
+// fitsOwnNode reports whether a replacement may run on the node of its predecessor, once that has exited.
+func (t *Tracker) fitsOwnNode(m move) bool {
+	return !m.relocates() && t.capacityOn(m, m.kept.Announced().Node, engine.Spare{}) > 0
+}
+
+// blocksOwnNode reports whether a replacement would wait there for the exit of its predecessor, and may use another node instead.
+func (t *Tracker) blocksOwnNode(m move) bool {
+	return m.overlaps() && !m.mayNeedOwnNode() && t.blockedBy(m.kept, m.asCreated())(m.kept.Announced().Node, engine.Spare{})
+}
