@@ -20,6 +20,7 @@ import (
 	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/manifests"
+	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/cli"
 	"github.com/pullpace/pace/plugin/internal/holds"
@@ -323,7 +324,7 @@ func (o *rolloutOptions) watchInPlace(ctx context.Context, c *cluster.Cluster, o
 		if !pods.Observed {
 			return model.State, nil
 		}
-		model.HeldDeletion = o.heldDeletion(ctx, c)
+		model.HeldDeletion, model.PulledNodes = o.readOldPods(ctx, c, obj)
 		switch {
 		case model.New >= model.Wanted && model.Ready >= model.Wanted:
 			model.State = view.Done
@@ -340,15 +341,20 @@ func (o *rolloutOptions) watchInPlace(ctx context.Context, c *cluster.Cluster, o
 	})
 }
 
-// heldDeletion returns the held deletions of the workload, or nil if there are none or the user may not list pods.
-func (o *rolloutOptions) heldDeletion(ctx context.Context, c *cluster.Cluster) *view.HeldDeletion {
-	kept, _ := cluster.KeptPods(ctx, c.Client, c.Namespace)
-	kept = view.Where(kept, func(p corev1.Pod) bool { return cluster.OwnerOf(&p) == o.Target.String() })
-	if len(kept) == 0 {
-		return nil
+// readOldPods returns the held deletions of the workload, and the nodes that have pulled ahead. Both are zero if there are none, or if
+// the user may not list pods.
+func (o *rolloutOptions) readOldPods(ctx context.Context, c *cluster.Cluster, obj client.Object) (*view.HeldDeletion, view.PulledNodes) {
+	options := []client.ListOption{client.InNamespace(c.Namespace)}
+	if selector := workload.SelectorOf(obj); selector != nil {
+		options = append(options, client.MatchingLabels(selector.MatchLabels))
+	}
+	pods, _ := cluster.List(ctx, c.Client, "pods", &corev1.PodList{}, func(p *corev1.Pod) bool { return cluster.OwnerOf(p) == o.Target.String() }, options...)
+	pulled := holds.PulledNodesOf(o.Target, pods)
+	if !slices.ContainsFunc(pods, func(p corev1.Pod) bool { return gate.Kept(&p) }) {
+		return nil, pulled
 	}
 	budgets, _ := cluster.Budgets(ctx, c.Client) // without them, the marks of the pods give the reason
-	return holds.DeletionOfOne(ctx, c.Client, kept, holds.NewReasons(budgets))
+	return holds.DeletionOfOne(ctx, c.Client, pods, holds.NewReasons(budgets)), pulled
 }
 
 // drawInPlace is watchInPlace on a terminal.

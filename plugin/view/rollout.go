@@ -43,6 +43,7 @@ type Rollout struct {
 	Log       []string      `json:"-"` // the last changes, oldest first
 
 	HeldDeletion *HeldDeletion `json:"heldDeletion,omitempty"` // set while Pace keeps old pods running
+	PulledNodes  PulledNodes   `json:"pulledNodes,omitzero"`   // set once a node has pulled ahead
 }
 
 // ImageChange is the old and the new image of a container.
@@ -71,7 +72,7 @@ type Failures struct {
 // every try.
 func (r Rollout) Same(next Rollout) bool {
 	sameState := r.State == next.State && r.Reason == next.Reason && r.Steps.same(next.Steps) && r.HeldDeletion.same(next.HeldDeletion)
-	samePods := r.Replicas == next.Replicas && r.OldReady == next.OldReady && r.New == next.New
+	samePods := r.Replicas == next.Replicas && r.OldReady == next.OldReady && r.New == next.New && r.PulledNodes == next.PulledNodes
 	sameErrors := r.Errors.Throttled == next.Errors.Throttled && r.Errors.Pull == next.Errors.Pull
 	return sameState && samePods && sameErrors
 }
@@ -84,6 +85,7 @@ func RolloutLine(w io.Writer, r Rollout, st Style) error {
 		l.add("pulling", r.New.Pulling, "held", r.New.Held, "to_come", r.New.ToCome, "old", r.OldReady)
 	}
 	r.HeldDeletion.addTo(&l, st)
+	r.PulledNodes.addTo(&l)
 	if r.Steps != nil && r.Steps.Name != "" {
 		l.add("step", cmp.Or(when(r.Steps.Of > 0, fmt.Sprintf("%d/%d", r.Steps.Number, r.Steps.Of)), prePromotion))
 	}
@@ -177,6 +179,7 @@ type InPlace struct {
 	New, Ready, Wanted int32  // New pods run the new template; Ready pods serve, old or new
 	Started, At        time.Time
 	HeldDeletion       *HeldDeletion // set while Pace keeps old pods running
+	PulledNodes        PulledNodes   // set once a node has pulled ahead
 }
 
 // Same reports whether next has no news but the time.
@@ -191,6 +194,7 @@ func InPlaceLine(w io.Writer, m InPlace, st Style) error {
 	var l line
 	l.add("state", m.State, "new", fmt.Sprintf("%d/%d", m.New, m.Wanted), "ready", m.Ready, "took", when(m.State == Done, duration(m.At.Sub(m.Started))))
 	m.HeldDeletion.addTo(&l, st)
+	m.PulledNodes.addTo(&l)
 	return l.write(w, m.At, st)
 }
 

@@ -53,6 +53,7 @@ type Status struct {
 
 	Down               []Down               `json:"down,omitempty"`               // services that are down because of a pull
 	HeldDeletions      []HeldDeletion       `json:"heldDeletions,omitempty"`      // rollouts whose old pods Pace keeps running
+	PulledNodes        []PulledNodes        `json:"pulledNodes,omitempty"`        // rollouts whose nodes are pulling ahead
 	WouldHoldDeletions []ShadowDeletion     `json:"wouldHoldDeletions,omitempty"` // in Shadow mode: those of the last hour for which it would have
 	Unprotected        []UnprotectedRollout `json:"unprotected,omitempty"`        // the rollouts of the last hour whose pods Pace could not keep
 }

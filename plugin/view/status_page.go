@@ -66,6 +66,7 @@ func (p *page) situation(s statusContent, limit statusLimits) {
 	p.unprotectedRollouts(s.Unprotected, limit)
 	p.deletions(s.HeldDeletions, limit)
 	p.causes(s.causes, limit)
+	p.pulledNodes(s.PulledNodes, limit)
 	p.shadowDeletions(s.WouldHoldDeletions, limit)
 	p.cannotStart(s.Blocked, limit.blocked)
 	bounded := Where(s.Accounts, func(b Budget) bool { return b.Learned != nil || b.StartRate != nil || b.MaxInFlight > 0 })

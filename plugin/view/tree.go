@@ -59,6 +59,7 @@ type Tree struct {
 	Branches
 	Held           []HeldGroup   `json:"held,omitempty"`
 	HeldDeletion   *HeldDeletion `json:"heldDeletion,omitempty"`
+	PulledNodes    PulledNodes   `json:"pulledNodes,omitzero"`
 	HeldNodes      []HeldNode    `json:"heldNodes,omitempty"`
 	Accounts       []Account     `json:"accounts,omitempty"`
 	ScaleUps       []ScaleUp     `json:"scaleUps,omitempty"`
@@ -108,7 +109,7 @@ func (b Branches) kept() []TreePod {
 func (t Tree) Same(next Tree) bool {
 	sameRollout := t.Rollout == nil || next.Rollout == nil || t.Rollout.Same(*next.Rollout)
 	return t.State == next.State && t.Wanted == next.Wanted && t.ControllerDown == next.ControllerDown &&
-		sameRollout && t.HeldDeletion.same(next.HeldDeletion) && reflect.DeepEqual(t.Branches, next.Branches)
+		sameRollout && t.HeldDeletion.same(next.HeldDeletion) && t.PulledNodes == next.PulledNodes && reflect.DeepEqual(t.Branches, next.Branches)
 }
 
 // Names returns what `-o name` prints.
@@ -147,6 +148,7 @@ func (p *page) treeHeading(t Tree) {
 		p.field("old", "%d ready (the rollout strategy keeps at least %s ready)", r.OldReady, Noun(r.Least, "pod"))
 	}
 	p.deletionOfOne(t.HeldDeletion)
+	p.optional("pulled", when(t.PulledNodes.Nodes > 0, t.PulledNodes.sentence()))
 	p.steps(r.Steps)
 	p.treeQuota(t.Accounts)
 	p.causes(causesOf(Status{Held: t.Held, HeldNodes: t.HeldNodes}), statusLimits{causes: 1, text: maxHeadingText})

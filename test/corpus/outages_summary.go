@@ -15,6 +15,7 @@ const (
 	maxOutageDown      = 0.1
 	maxOutageMissing   = 0.2
 	maxLargeDownAlways = 0.3 // with pullFirst.rollouts Always
+	maxLargeTookAlways = 0.7
 	maxDrainDown       = 0.3 // with pullFirst.drains Always and a long maxDrainHold
 	minOutageDays      = 20  // of a hardship, since one long outage decides the sum of a few
 )
@@ -27,6 +28,7 @@ type outageFigures struct {
 	down    float64 // seconds in which a StatefulSet or Recreate Deployment had no Ready pod
 	missing float64 // pod-seconds that DaemonSets lacked
 	done    float64 // seconds until all rollouts had ended
+	took    float64 // seconds from each release until its rollout had ended, summed over the workloads
 	outages int
 	refused int64 // throttled pull attempts
 }
@@ -35,6 +37,7 @@ func (f *outageFigures) add(other outageFigures) {
 	f.down += other.down
 	f.missing += other.missing
 	f.done += other.done
+	f.took += other.took
 	f.outages += other.outages
 	f.refused += other.refused
 }
@@ -52,7 +55,9 @@ func (d outageDay) figures(p report.Policy) outageFigures {
 		if w.changesAt == 0 {
 			continue
 		}
-		f.done = max(f.done, *cmp.Or(result.ReadySeconds, new(float64(outageHorizon)))-outageStart)
+		ready := *cmp.Or(result.ReadySeconds, new(float64(outageHorizon)))
+		f.done = max(f.done, ready-outageStart)
+		f.took += max(0, ready-float64(w.changesAt))
 		counts := w.stopsFirst() || d.drains && !w.isDaemonSet()
 		if counts {
 			f.down += result.DownSeconds
@@ -135,8 +140,8 @@ func share(paced, alone float64) float64 {
 }
 
 func (s outageSum) String() string {
-	return fmt.Sprintf("outages %-7s days=%d down=%.3f missing=%.3f done=%.2f refused=%.2f later=%d outages_alone=%d outages=%d", s.hardship, s.days,
-		share(s.paced.down, s.alone.down), share(s.paced.missing, s.alone.missing), share(s.paced.done, s.alone.done),
+	return fmt.Sprintf("outages %-7s days=%d down=%.3f missing=%.3f done=%.2f took=%.2f refused=%.2f later=%d outages_alone=%d outages=%d", s.hardship, s.days,
+		share(s.paced.down, s.alone.down), share(s.paced.missing, s.alone.missing), share(s.paced.done, s.alone.done), share(s.paced.took, s.alone.took),
 		share(float64(s.paced.refused), float64(s.alone.refused)), len(s.later), s.alone.outages, s.paced.outages)
 }
 
@@ -159,6 +164,7 @@ func (s outageSum) brokenPromises() (broken []string) {
 		check("what DaemonSets lack", s.paced.missing, s.alone.missing, maxOutageMissing)
 	case s.hardship == largeImages && s.always:
 		check("the downtime", s.paced.down, s.alone.down, maxLargeDownAlways)
+		check("the duration of the rollouts", s.paced.took, s.alone.took, maxLargeTookAlways)
 	case s.hardship == noHardship:
 		check("the downtime", s.paced.down, s.alone.down, 1)
 		check("what DaemonSets lack", s.paced.missing, s.alone.missing, 1)

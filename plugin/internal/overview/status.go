@@ -99,6 +99,9 @@ func ReadStatus(ctx context.Context, s *cli.Session, c client.Reader, own string
 		return model, err
 	}
 	model.HeldDeletions = deletions
+	if model.PulledNodes, err = allOrOwn(own, holds.ReadPulledNodes)(ctx, c); err != nil && !apierrors.IsForbidden(err) {
+		return model, err
+	}
 	holds.NoteSuccessors(model.Held, deletions)
 	model.Namespaces, model.HeldNodes, model.Accounts = append([]string{}, model.Namespaces...), append([]view.HeldNode{}, model.HeldNodes...), cluster.RowsAt(budgets, s.Env.Now())
 	model.AtRisk, model.Crowded = workloadsAtRisk(budgets), crowdedWorkloads(budgets)

@@ -127,8 +127,9 @@ func (r *Reader) ofWorkload(template *corev1.PodSpec, pods []*corev1.Pod, wanted
 	return t
 }
 
-// addKept adds the old pods whose deletion is held. pods may include those of other workloads with the same labels.
+// addKept adds the old pods whose deletion is held, and the nodes that have pulled ahead. pods may include those of other workloads with the same labels.
 func (r *Reader) addKept(ctx context.Context, t *view.Tree, pods []corev1.Pod) {
+	t.PulledNodes = holds.PulledNodesOf(r.target, pods)
 	kept := view.Where(pods, func(p corev1.Pod) bool { return gate.Kept(&p) && cluster.OwnerOf(&p) == r.target.String() })
 	if t.HeldDeletion = holds.DeletionOfOne(ctx, r.c.Client, kept, r.reasons); t.HeldDeletion != nil {
 		AddKept(&t.Branches, kept)
@@ -146,6 +147,7 @@ func (r *Reader) OfRollout(ctx context.Context, world progress.World) view.Tree 
 	world.HoldOf = r.reasons.OfPod
 	rollout := world.State(r.now)
 	rollout.Started = r.Started
+	rollout.PulledNodes = t.PulledNodes
 	t.Rollout = &rollout
 	t.State = rollout.State
 	return t
@@ -172,8 +174,7 @@ func (r *Reader) OfInPlace(ctx context.Context, object client.Object, pods cache
 		return metav1.IsControlledBy(pod, object) && pod.DeletionTimestamp == nil && isSet && set.IsUpdated(pod)
 	})
 	t := r.ofWorkload(workload.PodsIn(object), newPods, int(counts.Wanted))
-	kept := view.Where(informer.Items[corev1.Pod](pods), gate.Kept)
-	r.addKept(ctx, &t, view.Each(kept, func(pod *corev1.Pod) corev1.Pod { return *pod }))
+	r.addKept(ctx, &t, view.Each(informer.Items[corev1.Pod](pods), func(pod *corev1.Pod) corev1.Pod { return *pod }))
 	t.State = stateOfBranches(t.Branches)
 	if t.HeldDeletion != nil {
 		t.State = StateOfHeldDeletion(object)

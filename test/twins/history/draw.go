@@ -20,6 +20,9 @@ func Draw(seed uint64) History {
 			widen(dice, &h)
 		}
 		if h.Validate() == nil {
+			if dice.IntN(4) == 0 {
+				h.Traits = append(h.Traits, SlowImage)
+			}
 			return h
 		}
 	}
@@ -29,7 +32,7 @@ func drawWorkload(dice *rand.Rand, kind Kind) History {
 	h := History{Kind: kind, Replicas: oneOf(dice, 1, 1, 2, 2, 3, 3, 3, 1+dice.IntN(maxReplicas))}
 	// Pods may stop one after another, so larger workloads get shorter shutdowns.
 	h.Stop = min(oneOf[time.Duration](dice, 0, 0, 0, 10, 40, 40), 80/time.Duration(h.Replicas)) * time.Second
-	for _, t := range traits() {
+	for _, t := range workloadTraits() {
 		if dice.IntN(5) == 0 {
 			h.Traits = append(h.Traits, t)
 		}

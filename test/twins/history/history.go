@@ -112,7 +112,12 @@ const (
 	InitContainer  Trait = "init"             // with the image of the main container
 )
 
-func traits() []Trait {
+// SlowImage makes each download take about 20 s.
+const SlowImage Trait = "slow-image"
+
+func traits() []Trait { return append(workloadTraits(), SlowImage) }
+
+func workloadTraits() []Trait {
 	return []Trait{
 		SlowStart, Sidecar, PullSecret, Always, PodQuota, CPUQuota, AntiAffinity, HardSpread, HostPort, Volume, DisruptionBudget,
 		BareStrategy, Partition, MaxUnavailable, MatchLabelKeys, MinReady, InitContainer,

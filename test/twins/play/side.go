@@ -137,6 +137,7 @@ func (s *side) create(ctx context.Context, paced bool) (err error) {
 	if s.stage, err = s.cluster.NewStage(ctx, s.stage.Name, stageOptions(s.history, paced)); err != nil {
 		return err
 	}
+	s.stage.Host.Inject(stage.SlowDownloads())
 	first := version{image: s.image(app, 0)}
 	if s.history.HasLimit() { // both sides must begin with the whole quota
 		first.image = stage.Unmetered
@@ -161,6 +162,9 @@ func (s *side) create(ctx context.Context, paced bool) (err error) {
 }
 
 func (s *side) image(repository string, number int) string {
+	if repository == app && number > 0 && s.history.Has(history.SlowImage) {
+		repository = stage.SlowRepository
+	}
 	return fmt.Sprintf("%s/%s:v%d", s.stage.Host.Name(), repository, number)
 }
 

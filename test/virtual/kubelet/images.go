@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
+	"path"
 	"slices"
 	"strings"
 	"sync"
@@ -13,6 +14,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pullpace/pace/pacer/registry"
+	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/puller"
 )
 
@@ -106,14 +108,22 @@ func (w *podWorker) ensureImage(c *container) *corev1.ContainerStateWaiting {
 		w.record(c, corev1.EventTypeWarning, "Failed", fmt.Sprintf("Failed to pull image %q: %s", ref, err))
 		return &corev1.ContainerStateWaiting{Reason: "ErrImagePull", Message: err.Error()}
 	}
-	if image != cached {
-		sleep(w.ctx, about(downloadTakes))
+	if image != cached && !sleep(w.ctx, downloadTime(image)) {
+		return &corev1.ContainerStateWaiting{Reason: "ErrImagePull", Message: w.ctx.Err().Error()}
 	}
 	machine.images.add(ref, image)
 	took := time.Since(began).Round(time.Millisecond)
 	w.record(c, corev1.EventTypeNormal, "Pulled",
 		fmt.Sprintf("Successfully pulled image %q in %s (%s including waiting). Image size: %d bytes.", ref, took, took, image.Size))
 	return nil
+}
+
+// downloadTime stands for the layers, which the model does not request.
+func downloadTime(image puller.Image) time.Duration {
+	if path.Base(image.Repo) == stage.SlowRepository {
+		return stage.SlowDownload + about(downloadTakes)
+	}
+	return about(downloadTakes)
 }
 
 // registryClient logs in with the first of the pod's pull secrets that has credentials for the image's registry.
