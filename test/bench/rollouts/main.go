@@ -1,9 +1,9 @@
 //go:build linux
 
-// Command rollouts measures what pulling first costs a sound release, beside a namespace without Pace: a StatefulSet on real nodes, and
-// a DaemonSet on nodes without a kubelet. The controller manager has its default rate limit.
+// Command rollouts measures what pulling first costs and gains in a sound release, beside a namespace without Pace: StatefulSets and
+// Deployments on real nodes, and a DaemonSet on nodes without a kubelet. The controller manager has its default rate limit.
 //
-//	go run ./test/bench/rollouts [-rounds 5] [-nodes 1000]
+//	go run ./test/bench/rollouts [-rounds 5] [-nodes 1000] [-ahead small]
 //
 // It prints a line with key=value for each measurement. Its exit status is not 0 if a bound is missed.
 package main
@@ -35,6 +35,7 @@ const (
 
 type bench struct {
 	rounds, nodes  int
+	ahead          string
 	bounds         measure.Bounds
 	paced, unpaced *stage.Stage
 }
@@ -47,6 +48,7 @@ func main() {
 	b := &bench{}
 	flag.IntVar(&b.rounds, "rounds", 5, "releases of the StatefulSet in each namespace; 0: none")
 	flag.IntVar(&b.nodes, "nodes", 1000, "nodes of the DaemonSet; 0: none")
+	flag.StringVar(&b.ahead, "ahead", "", "of the releases whose nodes pull ahead, play only those whose name has this text")
 	logs := flag.String("logs", "", "folder that keeps the logs of all processes")
 	flag.Parse()
 	if err := b.run(ctx, *logs); err != nil {
@@ -58,7 +60,7 @@ func main() {
 
 func (b *bench) run(ctx context.Context, logs string) (err error) {
 	lab, err := stage.Open(ctx, ground.Options{
-		LogsDir: logs, Nodes: stage.Machines(replicas),
+		LogsDir: logs, Nodes: stage.Machines(aheadNodes),
 		// Fake nodes send no heartbeat.
 		ControllerManagerArgs: []string{"--node-monitor-grace-period=2h", "--kube-api-qps=20", "--kube-api-burst=30"},
 	})
@@ -76,7 +78,7 @@ func (b *bench) run(ctx context.Context, logs string) (err error) {
 	if b.unpaced, err = lab.New(ctx, "unpaced", stage.Options{Limit: 1 << 20, Window: time.Hour, NotPaced: true, NoBudget: true}); err != nil {
 		return err
 	}
-	return errors.Join(b.statefulSet(ctx), b.daemonSet(ctx), b.bounds.Err())
+	return errors.Join(b.pullAhead(ctx, b.ahead), b.statefulSet(ctx), b.daemonSet(ctx), b.bounds.Err())
 }
 
 // cost is what releases took in one namespace. requests are all that Pace sent to the API server meanwhile.
