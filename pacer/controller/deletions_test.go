@@ -28,10 +28,11 @@ import (
 )
 
 const (
-	queued   = v1alpha1.DeletionQueued
-	pulling  = v1alpha1.DeletionPulling
-	failing  = v1alpha1.DeletionFailing
-	released = v1alpha1.DeletionReleased
+	queued      = v1alpha1.DeletionQueued
+	pulling     = v1alpha1.DeletionPulling
+	failing     = v1alpha1.DeletionFailing
+	released    = v1alpha1.DeletionReleased
+	pulledAhead = v1alpha1.DeletionPulled
 
 	noSuchTag = `failed to resolve image: docker.io/acme/web:v2: not found`
 )
@@ -93,7 +94,7 @@ func (b *bench) wantStates(when string, pods []*corev1.Pod, want ...v1alpha1.Del
 		pod = b.current(pod)
 		mark, _ := gate.DeletionOf(pod)
 		got = append(got, mark.State)
-		if held := mark.State != "" && mark.State != released; gate.Kept(pod) != held {
+		if held := mark.State != "" && mark.State != released && mark.State != pulledAhead; gate.Kept(pod) != held {
 			b.t.Errorf("%s: %s in state %q has the labels %v", when, pod.Name, mark.State, pod.Labels)
 		}
 	}

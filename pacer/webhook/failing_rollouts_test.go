@@ -113,6 +113,9 @@ func TestWhichEvictionsWaitForAFailingRollout(t *testing.T) {
 		"its own node has pulled": {ofSet, func(s *failingScene) {
 			gate.LetDelete(s.drain.pod, v1alpha1.DeletionMark{Revision: "r", Since: shop.Start})
 		}, false},
+		"its node has only pulled ahead": {ofSet, func(s *failingScene) {
+			gate.MarkPulled(s.drain.pod, v1alpha1.DeletionMark{Revision: "r", Since: shop.Start})
+		}, true},
 	} {
 		s := tc.scene()
 		tc.change(s)

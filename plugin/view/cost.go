@@ -50,7 +50,7 @@ type Cost struct {
 func (c Cost) keepsOldPods() string {
 	return map[string]string{
 		"WhenAtRisk": "If a pull would wait or fail, Pace keeps the old pods running until the new images are pulled.",
-		"Always":     "Pace keeps the old pods running until the new images are pulled.",
+		"Always":     "Pace keeps the old pods running until the new images are pulled. With quota to spare, nodes pull ahead of the rollout.",
 	}[c.PullFirst]
 }
 

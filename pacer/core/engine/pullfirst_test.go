@@ -120,6 +120,23 @@ func TestHeldDeletionsPullInWaves(t *testing.T) {
 	}
 }
 
+// The first tenth of the limit is 100 units, and the first pre-pull has booked at most 2.
+func TestPrePullsThatWaitForAWaveLeaveQuotaToPullAhead(t *testing.T) {
+	t.Parallel()
+	m := followed(1000, 1000, 3, 9)
+	m.holdDeletions(Group{ID: "agent", Class: core.ClassRollout, AtOnce: 1}, 3)
+	m.pullFirst()
+	if a := m.decide().Accounts[0]; a.Headroom != 0 || a.Unclaimed < 98 || a.Unclaimed > 100 {
+		t.Errorf("the headroom is %d, and %d units are unclaimed; want 0, and 98 to 100", a.Headroom, a.Unclaimed)
+	}
+
+	near := followed(1000, 900, 3, 9)
+	near.holdDeletions(Group{ID: "agent", Class: core.ClassRollout, AtOnce: 1}, 3)
+	if a := near.decide().Accounts[0]; a.Unclaimed != 0 {
+		t.Errorf("near the limit, %d units are unclaimed", a.Unclaimed)
+	}
+}
+
 // Without the permission to create pods, a released stand-in stays booked until its pod is replaced.
 func TestHeldDeletionsThatGetNoPrePullDoNotFillTheWave(t *testing.T) {
 	t.Parallel()
