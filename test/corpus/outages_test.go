@@ -7,7 +7,7 @@ import (
 
 func TestABrokenPromiseOfOutagesIsSaid(t *testing.T) {
 	t.Parallel()
-	alone := outageFigures{down: 100, missing: 100, done: 1000}
+	alone := outageFigures{down: 100, missing: 100, done: 1000, took: 100}
 	for name, c := range map[string]struct {
 		day  outageResult
 		days int
@@ -19,7 +19,8 @@ func TestABrokenPromiseOfOutagesIsSaid(t *testing.T) {
 		"down for a quota":     {outageResult{hardship: shortQuota, paced: outageFigures{down: 6, missing: 16}}, minOutageDays, 2},
 		"down in an outage":    {outageResult{hardship: registryDown, paced: outageFigures{down: 11, missing: 21}}, minOutageDays, 2},
 		"large images":         {outageResult{hardship: largeImages, paced: alone}, minOutageDays, 0},
-		"large images, Always": {outageResult{hardship: largeImages, always: true, paced: outageFigures{down: 31}}, minOutageDays, 1},
+		"large images, Always": {outageResult{hardship: largeImages, always: true, paced: outageFigures{down: 31, took: 70}}, minOutageDays, 1},
+		"large images, slowly": {outageResult{hardship: largeImages, always: true, paced: outageFigures{took: 71}}, minOutageDays, 1},
 		"calm":                 {outageResult{hardship: noHardship, paced: outageFigures{down: 101, missing: 101, done: 1010}}, minOutageDays, 3},
 	} {
 		c.day.alone = alone

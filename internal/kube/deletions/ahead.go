@@ -4,8 +4,6 @@ import (
 	"slices"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
-
 	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/internal/kube/workload"
@@ -20,30 +18,6 @@ import (
 // pre-pull pods of their own, and the pods then get a mark with which the webhook lets their deletion pass at once.
 //
 // A new leader knows none of this. It removes those pods and marks, and begins again with the next held deletion.
-
-// pullsAhead is what a rollout has pulled ahead. Its zero value is ready.
-type pullsAhead struct {
-	rule pullfirst.Ahead
-	// replacement is that of the last hold whose node had the images. nil: there was none. It needs no further dry runs, because the
-	// webhook compares the mark with a dry run of its own.
-	replacement *trackedReplacement
-	// pulls has the nodes that pull ahead or have tried, and those that have pulled for a hold.
-	pulls map[core.NodeID]*aheadPull
-	// vacated has the nodes whose pods were replaced elsewhere because they blocked their nodes. The next replacements will go there.
-	vacated []core.NodeID
-	// findsOtherNode says that a pod which blocks its node has found another. Only its hold can choose among those in time.
-	findsOtherNode bool
-	// passing has the pods whose deletion passes without a hold, each with the node for its replacement.
-	passing map[core.PodID]*preparedNode
-}
-
-// outdatedPod is a pod whose replacement fits on its node.
-type outdatedPod struct {
-	object *corev1.Pod
-	move   move
-}
-
-func (p outdatedPod) node() core.NodeID { return p.move.kept.Announced().Node }
 
 // pullAhead follows the transition of the holds. held has the pods that were held before it.
 func (t *Tracker) pullAhead(now time.Time, key heldKey, held []core.PodID, out *Result) {
@@ -109,11 +83,6 @@ func (t *Tracker) widenDaemonSet(key heldKey, held []core.PodID) {
 		}
 	}
 	t.queue.WidenPrePulls(key.Owner, nodes)
-}
-
-func (t *Tracker) countSparePulls(rollout *heldRollout, old Pod) int {
-	next := t.cluster.ImagesFor(rollout.ahead.replacement.preview.Pod)
-	return pullfirst.SparePulls(next, t.cluster.ImagesOf(old.Announced().Group), t.accounts)
 }
 
 // countPullingNodes is [pullfirst.Load.Pulling].

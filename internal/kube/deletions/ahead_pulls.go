@@ -13,18 +13,13 @@ import (
 	"github.com/pullpace/pace/pacer/core/quota"
 )
 
-// aheadPull is the pull of one node. A node tries only once: after a failure, or if it drops the images again, the hold of its pod pulls.
-type aheadPull struct {
-	// progress is InQueue, Created, Running, Succeeded or Skipped. It becomes Skipped TriesWithin after the creation of a pod that does
-	// not begin to pull, and releasedFor after any other change.
-	progress  pullfirst.PrePull
-	changedAt time.Time
-	// pod is the stand-in, and after its release the real pod. owner is the outdated pod that it belongs to.
-	pod, owner core.PodID
-	wasListed  bool // since the pull, the node has listed the images
+// outdatedPod is a pod whose replacement fits on its node.
+type outdatedPod struct {
+	object *corev1.Pod
+	move   move
 }
 
-func (p *aheadPull) isUnderWay() bool { return p.progress == pullfirst.InQueue || p.progress.HasPod() }
+func (p outdatedPod) node() core.NodeID { return p.move.kept.Announced().Node }
 
 // startAheadPulls queues the pulls of the next nodes, and ends those that are no longer wanted.
 func (t *Tracker) startAheadPulls(now time.Time, rollout *heldRollout, pods []outdatedPod, isWarm func(core.NodeID) bool, load pullfirst.Load) {
@@ -66,6 +61,11 @@ func (t *Tracker) startAheadPulls(now time.Time, rollout *heldRollout, pods []ou
 	for _, p := range pods {
 		start(p.node(), p)
 	}
+}
+
+func (t *Tracker) countSparePulls(rollout *heldRollout, old Pod) int {
+	next := t.cluster.ImagesFor(rollout.ahead.replacement.preview.Pod)
+	return pullfirst.SparePulls(next, t.cluster.ImagesOf(old.Announced().Group), t.accounts)
 }
 
 // mayPullAhead leaves out the nodes that take no pre-pull pod, would pay for it twice, or already pull for a hold.

@@ -45,3 +45,8 @@ func (i workloadImages) has(id core.NodeID, image core.Image) bool {
 func (i workloadImages) hasAll(id core.NodeID, pulls []inspect.Pull) bool {
 	return !slices.ContainsFunc(pulls, func(p inspect.Pull) bool { return !i.has(id, p.Image) })
 }
+
+// nodeLists reports whether the status of a node has all of some images.
+func (t *Tracker) nodeLists(id core.NodeID, pulls []inspect.Pull) bool {
+	return workloadImages{cluster: t.cluster}.hasAll(id, pulls)
+}

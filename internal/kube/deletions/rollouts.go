@@ -14,14 +14,9 @@ import (
 	"github.com/pullpace/pace/pacer/core/quota"
 )
 
-const (
-	// releasedFor is how long a release counts for a pod that is not deleted, because its rollout stands still. The webhook then
-	// judges the deletion anew, since the node may have lost the images.
-	releasedFor = time.Hour
-	// surplusGoesWithin is the same for the surplus of a scale-down. A ReplicaSet may have turned to another pod since it asked for
-	// this one, and that is then released instead.
-	surplusGoesWithin = 10 * time.Second
-)
+// surplusGoesWithin is [releasedFor] for the surplus of a scale-down. A ReplicaSet may have turned to another pod since it asked for
+// this one, and that is then released instead.
+const surplusGoesWithin = 10 * time.Second
 
 // advanceRollouts tells for each held deletion whether its rollout still wants it and what replaces the pod, and then advances its hold.
 func (t *Tracker) advanceRollouts(now time.Time, out *Result) {

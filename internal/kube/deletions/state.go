@@ -18,6 +18,10 @@ import (
 	"github.com/pullpace/pace/pacer/core/feedback"
 )
 
+// releasedFor is how long a release or a pull ahead counts for a pod that is not deleted, because its rollout stands still. The webhook
+// then judges the deletion anew, since the node may have lost the images.
+const releasedFor = time.Hour
+
 // Tracker follows all held deletions and evictions. It is not safe for concurrent use.
 type Tracker struct {
 	cluster Cluster
@@ -335,3 +339,32 @@ func countFunc[K comparable, V any](values map[K]V, counts func(V) bool) int {
 	}
 	return n
 }
+
+// pullsAhead is what a rollout has pulled ahead. Its zero value is ready.
+type pullsAhead struct {
+	rule pullfirst.Ahead
+	// replacement is that of the last hold whose node had the images. nil: there was none. It needs no further dry runs, because the
+	// webhook compares the mark with a dry run of its own.
+	replacement *trackedReplacement
+	// pulls has the nodes that pull ahead or have tried, and those that have pulled for a hold.
+	pulls map[core.NodeID]*aheadPull
+	// vacated has the nodes whose pods were replaced elsewhere because they blocked their nodes. The next replacements will go there.
+	vacated []core.NodeID
+	// findsOtherNode says that a pod which blocks its node has found another. Only its hold can choose among those in time.
+	findsOtherNode bool
+	// passing has the pods whose deletion passes without a hold, each with the node for its replacement.
+	passing map[core.PodID]*preparedNode
+}
+
+// aheadPull is the pull of one node. A node tries only once: after a failure, or if it drops the images again, the hold of its pod pulls.
+type aheadPull struct {
+	// progress is InQueue, Created, Running, Succeeded or Skipped. It becomes Skipped TriesWithin after the creation of a pod that does
+	// not begin to pull, and releasedFor after any other change.
+	progress  pullfirst.PrePull
+	changedAt time.Time
+	// pod is the stand-in, and after its release the real pod. owner is the outdated pod that it belongs to.
+	pod, owner core.PodID
+	wasListed  bool // since the pull, the node has listed the images
+}
+
+func (p *aheadPull) isUnderWay() bool { return p.progress == pullfirst.InQueue || p.progress.HasPod() }

@@ -194,11 +194,6 @@ func (t *Tracker) countPodsByNode(p Pod, planned map[core.PodID]core.NodeID) (by
 	return byNode, total
 }
 
-// nodeLists reports whether the status of a node has all of some images.
-func (t *Tracker) nodeLists(id core.NodeID, pulls []inspect.Pull) bool {
-	return workloadImages{cluster: t.cluster}.hasAll(id, pulls)
-}
-
 // isWarm reports whether a replacement would start on its node without asking a registry.
 func (t *Tracker) isWarm(kept Pod, d *heldDeletion) bool {
 	n := t.cluster.Node(d.target.node)
