@@ -128,8 +128,11 @@ func (f figures) addOutages(ctx context.Context) error {
 	addTable := func(table string, s settings, seeds []int) error {
 		days, failed := s.playOutages(ctx, seeds)
 		for _, sum := range sumOutages(days) {
-			f.addRow(table, labels[sum.hardship], countCell(sum.days), ratioCell(share(sum.paced.down, sum.alone.down)),
-				ratioCell(share(sum.paced.done, sum.alone.done)), countCell(sum.alone.outages), countCell(sum.paced.outages))
+			cells := []string{labels[sum.hardship], countCell(sum.days), ratioCell(share(sum.paced.down, sum.alone.down))}
+			if !s.drains {
+				cells = append(cells, ratioCell(share(sum.paced.took, sum.alone.took)))
+			}
+			f.addRow(table, append(cells, ratioCell(share(sum.paced.done, sum.alone.done)), countCell(sum.alone.outages), countCell(sum.paced.outages))...)
 		}
 		return errorIfIncomplete(ctx, failed)
 	}
