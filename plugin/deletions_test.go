@@ -3,6 +3,7 @@ package plugin
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"slices"
 	"strings"
 	"testing"
@@ -323,6 +324,55 @@ func TestUninstallEndsHeldDeletionsRightAfterTheWebhook(t *testing.T) {
 		t.Errorf("the order is %v, want %v", order, want)
 	}
 	h.expectKeptPodIsFree()
+}
+
+const deniedByPolicy = `admission webhook "policy.example.com" denied the request: the image is not signed`
+
+// besideAPolicyEngine rejects every update of a pod. A patch of the status subresource fails with statusErr, or else stores
+// the metadata, as the API server does and the fake client does not.
+func besideAPolicyEngine(statusErr error) interceptor.Funcs {
+	hooks := asKim()
+	hooks.Patch = func(ctx context.Context, c client.WithWatch, obj client.Object, p client.Patch, opts ...client.PatchOption) error {
+		if _, isPod := obj.(*corev1.Pod); isPod {
+			return apierrors.NewBadRequest(deniedByPolicy)
+		}
+		return c.Patch(ctx, obj, p, opts...)
+	}
+	hooks.SubResourcePatch = func(ctx context.Context, c client.Client, _ string, obj client.Object, p client.Patch, _ ...client.SubResourcePatchOption) error {
+		if statusErr != nil {
+			return statusErr
+		}
+		return c.Patch(ctx, obj, p)
+	}
+	return hooks
+}
+
+func TestCommandsEndTheHoldOfAPodWhoseUpdateIsRejected(t *testing.T) {
+	t.Parallel()
+	forbidden := apierrors.NewForbidden(schema.GroupResource{Resource: "pods/status"}, "db-0", errors.New("no role allows it"))
+	for _, command := range []string{"expedite sts/db --now --reason stuck", "mode shadow", "uninstall"} {
+		for name, statusErr := range map[string]error{"with pods/status": nil, "without pods/status": forbidden} {
+			t.Run(command+" "+name, func(t *testing.T) {
+				t.Parallel()
+				objects := pacedCluster(database(), keptDatabase(v1alpha1.DeletionFailing))
+				h := newHarness(t, besideAPolicyEngine(statusErr), withoutHeartbeat(objects)...)
+				ticks := make(chan time.Time)
+				close(ticks)
+				h.env.Tick = func(time.Duration) (<-chan time.Time, func()) { return ticks, func() {} }
+
+				code := h.run(strings.Fields(command)...)
+
+				if statusErr == nil {
+					h.expect(code, ExitOK)
+				} else {
+					h.expect(code, ExitError, "the image is not signed")
+				}
+				if kept := gate.Kept(read(h, runningPod("db-0", "", ""))); kept != (statusErr != nil) {
+					t.Errorf("the pod is kept: %t", kept)
+				}
+			})
+		}
+	}
 }
 
 func TestModeEnforceNamesThePowerToDenyDeletions(t *testing.T) {

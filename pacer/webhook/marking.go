@@ -11,11 +11,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/pullpace/pace/internal/marks"
 	"github.com/pullpace/pace/internal/pullfirst/admit"
 	"github.com/pullpace/pace/internal/refusal"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/internal/marks"
 	"github.com/pullpace/pace/pacer/wording"
 )
 

@@ -7,10 +7,13 @@ import (
 	"strings"
 
 	authenticationv1 "k8s.io/api/authentication/v1"
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/labels"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/marks"
+	"github.com/pullpace/pace/internal/refusal"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 )
 
@@ -50,13 +53,28 @@ func WhoAmI(ctx context.Context, c client.Client) string {
 	return review.Status.UserInfo.Username
 }
 
+// Patch writes a change. If that of a scheduled pod is rejected, it writes Pace's marks as the controller does, through the status
+// subresource. Otherwise a policy engine that rejects a running pod would keep the user from ending its hold, or from removing Pace.
+func Patch(ctx context.Context, c client.Client, obj client.Object, patch client.Patch) error {
+	failure := c.Patch(ctx, obj, patch, client.FieldOwner(FieldManager))
+	pod, isPod := obj.(*corev1.Pod)
+	// A pod without a node may have a scheduling gate, which only an update removes.
+	if !isPod || pod.Spec.NodeName == "" || !refusal.Is(failure) {
+		return failure
+	}
+	if err := marks.PatchViaStatus(ctx, c.Status(), pod, patch, FieldManager); err == nil || marks.IsOutdated(err) {
+		return err
+	}
+	return failure // it names the policy, while most users merely lack the permission for the subresource
+}
+
 // PatchLocked writes a change unless somebody else has changed the object since it was read. A new status does not count:
 // during a rollout it changes all the time.
 func PatchLocked(ctx context.Context, c client.Client, before, after client.Object) error {
 	before = before.DeepCopyObject().(client.Object)
 	for try := 1; ; try++ {
 		patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
-		err := c.Patch(ctx, after, patch, client.FieldOwner(FieldManager))
+		err := Patch(ctx, c, after, patch)
 		if !apierrors.IsConflict(err) || try == 10 {
 			return err
 		}

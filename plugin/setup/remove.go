@@ -104,7 +104,7 @@ func EndDeletionHolds(ctx context.Context, c client.Client) (int, error) {
 		pod := &pods[i]
 		before := pod.DeepCopy()
 		cluster.EndDeletionHold(pod, string(core.Override))
-		if err := c.Patch(ctx, pod, client.MergeFrom(before), client.FieldOwner(cluster.FieldManager)); client.IgnoreNotFound(err) != nil {
+		if err := cluster.Patch(ctx, c, pod, client.MergeFrom(before)); client.IgnoreNotFound(err) != nil {
 			return i, fmt.Errorf("releasing the deletion of pod %s/%s: %w", pod.Namespace, pod.Name, err)
 		}
 	}

@@ -1,9 +1,10 @@
-// Package marks stores the marks of held deletions on running pods, for the webhook, the controller and the failsafe.
-// It decides no hold.
+// Package marks stores the marks of held deletions on running pods, for the webhook, the controller, the failsafe and the
+// plugin. It decides no hold.
 package marks
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -41,13 +42,23 @@ func (w Writer) Write(ctx context.Context, before, next *corev1.Pod, options ...
 		return failure
 	}
 	log.FromContext(ctx).Info("pod not updated, marking it through its status", "pod", client.ObjectKeyFromObject(next).String(), "cause", failure.Error())
-	stored := withPath(next, true)
-	wanted := stored.Annotations[v1alpha1.AnnotationDeletion]
-	if err := w.Status.Patch(ctx, stored, patch, owner); err != nil {
+	if err := PatchViaStatus(ctx, w.Status, next, patch, owner); !errors.Is(err, errIgnored) {
 		return err
 	}
-	if stored.Annotations[v1alpha1.AnnotationDeletion] != wanted { // the API server has ignored the metadata
-		return failure
+	return failure
+}
+
+var errIgnored = errors.New("the API server has ignored the metadata in a patch of the pod's status")
+
+// PatchViaStatus stores a change of Pace's labels and annotations through the status subresource. It does not modify next.
+func PatchViaStatus(ctx context.Context, status client.SubResourceWriter, next *corev1.Pod, patch client.Patch, owner client.FieldOwner) error {
+	stored := withPath(next, true)
+	wanted := stored.Annotations[v1alpha1.AnnotationDeletion]
+	if err := status.Patch(ctx, stored, patch, owner); err != nil {
+		return err
+	}
+	if stored.Annotations[v1alpha1.AnnotationDeletion] != wanted {
+		return errIgnored
 	}
 	return nil
 }
