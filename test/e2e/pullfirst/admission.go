@@ -97,6 +97,19 @@ func demand(conditions ...string) step {
 	}
 }
 
+// rejectUpdates rejects everybody's updates of scheduled pods, as a policy does that is newer than they are.
+func rejectUpdates(ctx context.Context, r *release) error {
+	rule := fmt.Sprintf("validations: [{expression: %q, message: %s}]", hasNoNode, stage.Denial)
+	manifest := fmt.Sprintf(podPolicy, "admissionregistration.k8s.io/v1", "ValidatingAdmissionPolicy", r.Name, "UPDATE", rule, "validationActions: [Deny]")
+	if err := r.Apply(ctx, manifest); err != nil {
+		return err
+	}
+	return stage.Poll(ctx, "updates to be rejected", func(ctx context.Context) (bool, string, error) {
+		said := r.Kubectl(ctx, "label", "pods", "--all", "sample=true", "--dry-run=server", "-n", r.Name)
+		return strings.Contains(said.Stderr, stage.Denial), said.String(), nil
+	})
+}
+
 // fillQuota adds a ResourceQuota that the running pods fill, such as pods=1.
 func fillQuota(hard string) step {
 	return func(ctx context.Context, r *release) error {

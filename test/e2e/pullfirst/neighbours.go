@@ -41,6 +41,8 @@ func troubledNeighbours() []stage.Case {
 			hasLostNoPod(worker()), follows(nil), ends),
 		releaseCase("policy-newer-than-pod", unknownToPace(),
 			validates, logIn, start(queue(), shipper()), follows(deniesOldImage), upgradeTo(missingTag), staysUp, isDeniedAgain, upgradeTo(newTag), endsSoon),
+		releaseCase("expedite-while-updates-rejected", ampleQuota(),
+			start(queue()), upgradeTo(missingTag), staysUp, keptByPolicy, rejectUpdates, isExpedited(queue())),
 		releaseCase("cpu-limits-denied", unknownToPace(),
 			validates, logIn, start(queue()), follows(deniesCPULimits), upgradeTo(missingTag), staysUp),
 		releaseCase(stage.Mutated+"init-injected", unknownToPace(),

@@ -37,3 +37,13 @@ func overrideHolds(ctx context.Context, r *release) error {
 	}
 	return wordsErr
 }
+
+// isExpedited ends the hold of a service with the plugin, and waits for its pod to be deleted.
+func isExpedited(s service) step {
+	return func(ctx context.Context, r *release) error {
+		if err := r.Kubectl(ctx, "pace", "expedite", s.String(), "--now", "--reason", "a test of holds", "-n", r.Name).Tells(0); err != nil {
+			return err
+		}
+		return r.awaitDeletions(ctx, time.Now().Add(promptly), s)
+	}
+}
