@@ -53,8 +53,9 @@ func WhoAmI(ctx context.Context, c client.Client) string {
 	return review.Status.UserInfo.Username
 }
 
-// Patch writes a change. If that of a scheduled pod is rejected, it writes Pace's marks as the controller does, through the status
-// subresource. Otherwise a policy engine that rejects a running pod would keep the user from ending its hold, or from removing Pace.
+// Patch applies a patch to an object. If the API server rejects the patch of a scheduled pod, Patch repeats it through the status
+// subresource, as the controller does. So a policy that rejects updates of running pods does not keep users from ending a hold or
+// removing Pace. For a scheduled pod, the patch must not change the spec.
 func Patch(ctx context.Context, c client.Client, obj client.Object, patch client.Patch) error {
 	failure := c.Patch(ctx, obj, patch, client.FieldOwner(FieldManager))
 	pod, isPod := obj.(*corev1.Pod)
