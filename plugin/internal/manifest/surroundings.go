@@ -20,6 +20,7 @@ type Surroundings struct {
 	Budgets           []v1alpha1.PullBudget
 	Policies          []v1alpha1.PacePolicy
 	Exposures         Exposures
+	Setups            []Setup
 }
 
 // addSurrounding keeps an object if it is one of the surroundings. It returns false for any other.

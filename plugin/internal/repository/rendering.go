@@ -61,6 +61,7 @@ type site struct {
 	folder  string // that the deployer deploys, or ""
 	cluster string // empty: any cluster that is asked about
 	depth   int    // of deployers
+	root    *root  // from which it is reached, or nil
 }
 
 // output is manifests for the Reader.
@@ -134,7 +135,7 @@ func (r *repository) render(ctx context.Context, roots []*root, level detail) *r
 }
 
 func (g *rendering) renderRoot(ctx context.Context, x *root) {
-	at := site{name: g.show(x.path), source: x.source}
+	at := site{name: g.show(x.path), source: x.source, root: x}
 	var made *product
 	switch {
 	case x.named:
