@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/pullpace/pace/plugin/internal/bounds"
 	"github.com/pullpace/pace/plugin/internal/cli"
 	"github.com/pullpace/pace/plugin/internal/importer"
 	"github.com/pullpace/pace/plugin/internal/margin"
@@ -23,8 +24,9 @@ type planOptions struct {
 	out  cli.Output
 	html string
 	save string
-	// nodeOnly has the images that new nodes would not get, once the input is read.
-	nodeOnly view.NodeOnlyImages
+	// shown is the reading that the answer is about, once the input is read. readings is nil if the input has no other.
+	shown    *bounds.Reading
+	readings *report.Readings
 	// headline is the first sentence of the answer, once that is printed.
 	headline string
 }
@@ -45,6 +47,8 @@ func newPlan(s *cli.Session) *cobra.Command {
 			"objects of Flux and Argo CD. It runs no plugin or script, and downloads nothing without --fetch.\n" +
 			"The pulls hold only if all input is counted, known to cause no pull, left out by --choose, or\n" +
 			"named with --accept. -o wide lists it.\n\n" +
+			"What the input leaves open, such as the nodes that a selector matches, has a low and a high\n" +
+			"reading. If their verdicts differ, the answer gives both counts, and the flag that settles it.\n\n" +
 			"--grow-to, --grow-by, --replace-nodes, --roll-out and --outage say what happens, and can be\n" +
 			"combined. --login and --mirror say what you already have. If no flag starts any pods, the\n" +
 			"cluster doubles.\n\n" +
@@ -54,7 +58,7 @@ func newPlan(s *cli.Session) *cobra.Command {
 			"  1  error, or interrupted\n" +
 			"  2  invalid usage\n" +
 			"  3  the pulls do not hold\n" +
-			"  5  cannot tell, because some workloads or images are not counted",
+			"  5  cannot tell, because something is not counted, or a guess would decide",
 		Example: s.Examples(
 			"# Will the pulls hold if 40 nodes grow to 200?",
 			"plan -f manifests/ --nodes 40 --grow-to 200",
@@ -113,10 +117,11 @@ func (o *planOptions) run(ctx context.Context) error {
 	if source.Mistakes != nil {
 		return errors.Join(source.Mistakes, errors.New("to go on without an object or a file, name it with --accept"))
 	}
-	drafted, err := source.Draft(o.Plan)
-	if err != nil {
+	if err := o.pickReading(ctx, source); err != nil {
 		return err
 	}
+	drafted := o.shown.Draft
+	o.NoteIdleSettlements(drafted)
 	var saved []byte
 	if o.save != "" { // also if it is invalid, because an edit may mend it
 		saved = drafted.YAML()
@@ -135,10 +140,9 @@ func (o *planOptions) run(ctx context.Context) error {
 	}
 	// The answer says more about lost images than the assumption, which would also leave the other pulls without a verdict.
 	sc.Spec.Assumptions = view.Where(sc.Spec.Assumptions, func(a scenario.Assumption) bool { return a.Code != importer.LostImagesCode })
-	o.nodeOnly = source.NodeOnly
 	simulation.NoteMemory(o.Session, sc.Metadata.Name, simulation.MemoryFor(sc))
 	progress := simulation.Follow(ctx, o.Session, sc)
-	result, err := o.simulate(ctx, source, sc, progress)
+	result, err := o.simulate(ctx, sc, progress)
 	progress.Stop()
 	if err != nil {
 		return progress.ShowPartial(ctx, err, o.show)
@@ -152,13 +156,28 @@ func (o *planOptions) run(ctx context.Context) error {
 	return cli.ExitIf(nil, result.Verdict.Result == report.DoNotHold, cli.ExitHold)
 }
 
-func (o *planOptions) simulate(ctx context.Context, source *importer.Source, sc *scenario.Scenario, progress *simulation.Progress) (report.Result, error) {
+// pickReading compares the low and the high reading of the input, if it leaves anything open.
+func (o *planOptions) pickReading(ctx context.Context, source *importer.Source) error {
+	high, hasLow, err := bounds.High(source, o.Plan)
+	if o.shown = high; !hasLow {
+		return err
+	}
+	if _, err := high.Draft.Decode(); err != nil {
+		return nil // the caller saves the draft before it reports that
+	}
+	defer o.Session.ShowProgress(ctx, func() string { return "comparing the low and the high reading of the input" })()
+	o.shown, o.readings, err = bounds.Compare(ctx, source, o.Plan)
+	return err
+}
+
+func (o *planOptions) simulate(ctx context.Context, sc *scenario.Scenario, progress *simulation.Progress) (report.Result, error) {
+	source, plan := o.shown.Source, o.shown.Plan
 	trials := simulate.PlanTrials
 	if o.html != "" {
 		trials = simulate.CheapTrials // the report always says what limits the result
 	}
 	progress.OnVerdict(o.showVerdict)
-	progress.Amend(o.withNodeOnlyImages)
+	progress.Amend(o.amend)
 	result, err := progress.Run(ctx, simulate.Options{Trials: trials, Seeds: simulate.PlanSeeds, Budgets: source.Budgets})
 	if err != nil {
 		return result, err
@@ -173,6 +192,9 @@ func (o *planOptions) simulate(ctx context.Context, source *importer.Source, sc 
 	if result.FailsForLostImages() { // at any size
 		return result, nil
 	}
+	if result.Readings.Disagree() { // the high reading has no margin
+		return result, nil
+	}
 	if result.Verdict.Result == report.Hold && result.HasAccepted() { // what was left out may run on each node
 		return result, nil
 	}
@@ -180,13 +202,16 @@ func (o *planOptions) simulate(ctx context.Context, source *importer.Source, sc 
 	verdict := *result.Verdict // the progress lines still read the original
 	result.Verdict = &verdict
 	if verdict.Result == report.CannotTell {
-		return result, margin.AddMarginInDaemonSets(ctx, result.Verdict, source, o.Plan)
+		return result, margin.AddMarginInDaemonSets(ctx, result.Verdict, source, plan)
 	}
-	return result, margin.NewSearch(source, o.Plan, sc).AddMarginInNodes(ctx, result.Verdict, sc)
+	return result, margin.NewSearch(source, plan, sc).AddMarginInNodes(ctx, result.Verdict, sc)
 }
 
-func (o *planOptions) withNodeOnlyImages(r report.Result) report.Result {
-	return r.WithNodeOnlyImages(o.nodeOnly.LostImages, o.nodeOnly.PreloadedImages, o.Plan.ReplaceNodes)
+// amend adds to a result what its scenario does not tell.
+func (o *planOptions) amend(r report.Result) report.Result {
+	r.Readings = o.readings
+	nodeOnly := o.shown.Source.NodeOnly
+	return r.WithNodeOnlyImages(nodeOnly.LostImages, nodeOnly.PreloadedImages, o.Plan.ReplaceNodes)
 }
 
 // showVerdict prints the first sentence of the answer ahead of the rest. If standard output is one document, it goes to standard
@@ -208,5 +233,5 @@ func (o *planOptions) show(result report.Result) error {
 	if err := simulation.WriteReport(o.Session, o.html, result); err != nil || o.html == "-" {
 		return err
 	}
-	return cli.Show(o.Session, o.out, view.Plan{Plan: o.Answer(result), Result: result, Shown: o.headline}, view.PlanPage)
+	return cli.Show(o.Session, o.out, view.Plan{Plan: o.Answer(o.shown.Source, result), Result: result, Shown: o.headline}, view.PlanPage)
 }

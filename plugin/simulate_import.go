@@ -39,6 +39,7 @@ func newImport(s *cli.Session) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			o.NoteIdleSettlements(drafted)
 			text := drafted.YAML()
 			if _, err := s.Env.Out.Write(text); err != nil {
 				return err

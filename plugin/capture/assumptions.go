@@ -95,22 +95,9 @@ const (
 	longestCommand = 1000
 )
 
-// decisiveFirst puts the assumptions that can overturn a verdict before the others of their weight. A short answer shows only
-// the first few.
-func decisiveFirst(a, b scenario.Assumption) int {
-	rank := func(of scenario.Assumption) int {
-		decisive := []string{
-			"NoDaemonSets", "PullSecrets", "KnownRateLimits", "Event", "AnonymousPulls", "Login", "PaidLogin", "EgressIP", "OtherDaemonSets",
-			"PublishedRateLimit", "RegistryAliases", "NoRateLimit", "ImageSize",
-		}
-		return slices.Index(append(decisive, of.Code), of.Code)
-	}
-	return rank(a) - rank(b)
-}
-
 // draftAssumptions returns the assumptions, the weightiest first.
 func (s *capture) draftAssumptions() (assumptions []draft.Assumption) {
-	for _, a := range scenario.ByWeight(slices.SortedStableFunc(slices.Values(s.assumptions), decisiveFirst)) {
+	for _, a := range scenario.ByWeight(s.assumptions) {
 		drafted := draft.Assumption{Code: a.Code, Weight: a.Weight, Message: a.Message, Action: a.Action}
 		most := mostObjects
 		if a.Weight == scenario.NotCounted {

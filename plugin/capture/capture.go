@@ -25,6 +25,7 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/plugin/internal/draft"
+	"github.com/pullpace/pace/plugin/internal/guess"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate/scenario"
 )
@@ -68,6 +69,7 @@ type capture struct {
 	suspended         []string                     // workloads that start no pods until they are resumed
 	rescheduled       []string                     // CronJobs that would never be due
 	assumptions       []scenario.Assumption
+	guesses           []guess.Guess
 	plan              Plan
 	timeline          []draft.Event
 	timelineComment   string

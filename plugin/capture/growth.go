@@ -13,6 +13,7 @@ import (
 	"github.com/pullpace/pace/internal/kube/inspect"
 	kubeworkload "github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/plugin/internal/draft"
+	"github.com/pullpace/pace/plugin/internal/guess"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate/scenario"
 )
@@ -53,6 +54,7 @@ func (s *capture) grow() error {
 			replicas = most
 			limited = append(limited, w.name+": "+why)
 		}
+		replicas = s.autoscaled(w, replicas, from, to)
 		if w.owner.Kind != daemonSetKind {
 			before += w.replicas
 			after += max(replicas, w.replicas)
@@ -72,13 +74,43 @@ func (s *capture) assumeGrowth(limited []string) {
 		Message: "New nodes join at once and without images. Deployments and Rollouts grow by the same factor, and other services keep their size.",
 	})
 	s.assumeOf("workload", scenario.Assumption{
-		Code: "AutoscalerMaximum", Weight: scenario.Assumed, Action: editTimeline, Objects: s.namesOf(func(w *workload) bool { return w.maximum > w.replicas && !w.batch }),
-		Message: "An autoscaler is assumed to ask for its maximum at once for %s, whatever its metrics and its behavior.",
-	})
-	s.assumeOf("workload", scenario.Assumption{
 		Code: "LimitedGrowth", Weight: scenario.Assumed, Action: editTimeline, Objects: limited,
 		Message: "The growth of %s is limited.",
 	})
+}
+
+// podRange is the least and the most pods that an autoscaler allows.
+type podRange struct{ fewest, most int }
+
+// autoscaled returns the pods of a workload that may grow to a number while the nodes grow. The growth with the nodes is the event,
+// and only the rest is a guess: from 40 nodes to 200, an autoscaler for 2 to 100 pods gives 10 or 100.
+func (s *capture) autoscaled(w *workload, most, fromNodes, toNodes int) int {
+	if w.scaled == nil {
+		return most
+	}
+	withNodes := divideUp(max(w.scaled.fewest, 1)*toNodes, fromNodes)
+	if withNodes < most && s.decideFor(w, guess.AutoscalerMaximum, guess.High).Side == guess.Low {
+		return withNodes
+	}
+	return most
+}
+
+// sizeAutoscaled decides how many pods autoscalers have started before an event that adds no nodes.
+func (s *capture) sizeAutoscaled() {
+	for _, w := range s.sortedWorkloads() {
+		if w.scaled == nil || w.batch {
+			continue
+		}
+		possible, _ := s.mostReplicas(w)
+		sizes := map[guess.Side]int{guess.Low: w.scaled.fewest, guess.High: max(min(w.scaled.most, possible), w.replicas)}
+		usual := guess.High
+		if w.replicas == sizes[guess.Low] {
+			usual = guess.Low
+		}
+		if sizes[guess.Low] < sizes[guess.High] {
+			w.replicas = sizes[s.decideFor(w, guess.AutoscalerMaximum, usual).Side]
+		}
+	}
 }
 
 // mostReplicas returns how far a workload can grow, and why.
@@ -104,6 +136,9 @@ func (s *capture) mostReplicas(w *workload) (most int, why string) {
 	}
 	if w.isOncePer(corev1.LabelTopologyZone) && len(zones) > 0 {
 		limit(len(zones), "one pod per zone")
+	}
+	if !w.observed && !w.batch && isPinned(&w.sample.Spec) {
+		limit(max(w.replicas, 1), "only on nodes that it names")
 	}
 	if s.hasSingleWriter(w) {
 		limit(max(w.replicas, 1), "a volume that only one node can mount")

@@ -38,7 +38,7 @@ func (s *capture) startBatches() {
 			continue
 		}
 		most, _ := s.mostReplicas(w)
-		if replicas := min(s.batchSize(w), most); replicas > w.replicas {
+		if replicas := s.autoscaled(w, min(s.batchSize(w), most), 1, 1); replicas > w.replicas {
 			s.timeline = append(s.timeline, draft.Event{Scale: &draft.Scale{Workload: w.name, Replicas: replicas}})
 		}
 	}
@@ -136,7 +136,7 @@ func everyDay(schedule []string) string {
 
 func (s *capture) assumeJobs() {
 	s.assumeOf("workload", scenario.Assumption{
-		Code: "BatchWork", Weight: scenario.Assumed, Action: editTimeline, Objects: s.namesOf(func(w *workload) bool { return w.batch }),
+		Code: "BatchWork", Weight: scenario.Assumed, Action: editTimeline, Objects: s.namesOf(func(w *workload) bool { return w.batch && w.maximum > 0 }),
 		Message: "The batch work of %s is assumed to start all its pods with the event, and to outlast it.",
 	})
 	s.assumeOf("CronJob", scenario.Assumption{

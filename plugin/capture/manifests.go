@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -13,9 +14,9 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/utils/ptr"
 
-	"github.com/pullpace/pace/internal/kube/inspect"
 	kubeworkload "github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/draft"
 	"github.com/pullpace/pace/plugin/internal/manifest"
@@ -30,6 +31,8 @@ type Manifests struct {
 	Namespace string
 	// Nodes is the size of the cluster that runs them.
 	Nodes int
+	// IsPart says that the files are one of several alternatives, so the plan may name registries that only the others use.
+	IsPart bool
 }
 
 // kubeletMaxPods is the kubelet's default.
@@ -44,30 +47,36 @@ func FromManifests(m Manifests, name string, names Names, plan Plan) ([]byte, er
 func DraftManifests(m Manifests, name string, names Names, plan Plan) (*draft.Scenario, error) {
 	return names.inOrder(func(names Names) (*draft.Scenario, error) {
 		s := newCapture(Cluster{}, names)
-		s.plan = plan
+		s.plan = plan.normal()
 		s.pools = []*pool{{name: "nodes", size: m.Nodes, zones: sets.New([]string{"a", "b", "c"}[:min(m.Nodes, 3)]...)}}
 		s.assumeOmissions(m.Files)
 		s.surround(m.Files.Surroundings, m.Namespace)
 		for _, w := range m.Files.Workloads {
 			s.declare(w, cmp.Or(w.Deployment.Namespace, m.Namespace))
 		}
-		if len(s.images) == 0 && !isIncomplete(m.Files) {
-			return nil, errors.New("no workload in the files names an image to pull")
+		if !m.IsPart && !isIncomplete(m.Files) { // the images, and the registries that the plan names, may be in what is missing
+			if len(s.images) == 0 {
+				return nil, errors.New("no workload in the files names an image to pull")
+			}
+			if err := s.checkHosts(); err != nil {
+				return nil, err
+			}
 		}
 		s.shortenNames()
 		s.suspendJobs()
+		s.dropOtherOverlays()
 		s.dropDaemonSetsOfOtherNodes()
+		s.dropUnusedImages()
+		s.stopIdleHooks()
 		s.assumeOperators(m.Files)
 		s.assumeInjections(m.Files.Surroundings.Namespaces)
-		if isIncomplete(m.Files) { // the registries that the plan names may be those of what is missing
-			isUsed := func(host string) bool { return slices.Contains(s.hosts(), inspect.Host(host)) }
-			plan.Outages = view.Where(plan.Outages, isUsed)
-			plan.Mirrors = view.Where(plan.Mirrors, isUsed)
-		}
-		if err := s.adopt(plan); err != nil {
+		s.plan.Outages = view.Where(s.plan.Outages, s.pullsFrom)
+		s.plan.Mirrors = view.Where(s.plan.Mirrors, s.pullsFrom)
+		s.plan = s.withSetups(m.Files.Surroundings.Setups)
+		if err := s.planEvents(); err != nil {
 			return nil, err
 		}
-		s.assumeDaemonSets(isReadInFull(m.Files))
+		s.assumeDaemonSets(isReadInFull(m.Files) && !slices.ContainsFunc(s.guesses, mayDropDaemonSet))
 		s.assumeRegistriesRun(m.Files.Surroundings.Exposures, m.Namespace)
 		return s.draftAssumed(name), nil
 	})
@@ -137,6 +146,26 @@ func (s *capture) declare(w manifest.Workload, namespace string) {
 	if !w.Autoscaled {
 		added.maximum = max(added.maximum, int(w.Most))
 	}
+	added.overlay = w.Overlay
+	if added.kind() == jobKind || owner.Kind == podKind { // any other hook stays once it is created
+		added.hook = hookOf(d.Annotations)
+	}
+	isScaled := w.Unscaled != nil || !w.Autoscaled && (w.Fewest != nil || int(w.Most) > int(cluster.Replicas(d)))
+	if isScaled && owner.Kind != daemonSetKind && owner.Kind != cronJobKind {
+		fewest := cmp.Or(w.Unscaled, w.Fewest, new(cluster.Replicas(d)))
+		added.scaled = &podRange{fewest: int(*fewest), most: max(added.maximum, added.replicas)}
+	}
+}
+
+// dropUnusedImages removes the images of the workloads that were left out.
+func (s *capture) dropUnusedImages() {
+	used := sets.New[core.Image]()
+	for _, w := range s.workloads {
+		for _, pull := range w.pulls {
+			used.Insert(pull.Image)
+		}
+	}
+	maps.DeleteFunc(s.images, func(ref core.Image, _ *image) bool { return !used.Has(ref) })
 }
 
 // shortenNames calls each workload by the name in its manifest, unless another has that name too. Custom resources keep

@@ -11,6 +11,7 @@ import (
 	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/registries"
 	"github.com/pullpace/pace/plugin/internal/draft"
+	"github.com/pullpace/pace/plugin/internal/guess"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate/scenario"
 )
@@ -28,6 +29,8 @@ type Plan struct {
 	Login Login
 	// Guessed says that nobody asked for the growth. It stands in for an event.
 	Guessed bool
+	// Reading decides what the input leaves open.
+	Reading guess.Reading
 }
 
 // Login is a kind of Docker Hub account.
@@ -46,15 +49,39 @@ func (p Plan) grows() bool { return p.GrowTo > 0 || p.GrowBy > 0 }
 
 // adopt checks a plan against the cluster, and turns its events into the timeline.
 func (s *capture) adopt(plan Plan) error {
+	s.plan = plan.normal()
+	if err := s.checkHosts(); err != nil {
+		return err
+	}
+	return s.planEvents()
+}
+
+// normal returns the plan with each host once, and as images name it.
+func (p Plan) normal() Plan {
 	normal := func(hosts []string) []string { return sets.List(sets.New(view.Each(hosts, inspect.Host)...)) }
-	plan.Outages = normal(plan.Outages)
-	plan.Mirrors = normal(plan.Mirrors)
-	for _, host := range slices.Concat(plan.Outages, plan.Mirrors) {
-		if !slices.ContainsFunc(s.hosts(), func(used string) bool { return used == host || registries.QuotaHost(used) == host }) {
+	p.Outages = normal(p.Outages)
+	p.Mirrors = normal(p.Mirrors)
+	return p
+}
+
+// pullsFrom reports whether an image comes from a host, or from an alias of it.
+func (s *capture) pullsFrom(host string) bool {
+	return slices.ContainsFunc(s.hosts(), func(used string) bool { return used == host || registries.QuotaHost(used) == host })
+}
+
+// checkHosts returns an error if the plan names a registry that nothing uses, which is most likely a slip.
+func (s *capture) checkHosts() error {
+	for _, host := range slices.Concat(s.plan.Outages, s.plan.Mirrors) {
+		if !s.pullsFrom(host) {
 			return fmt.Errorf("no image comes from %q; the registries are %s", host, strings.Join(s.hosts(), ", "))
 		}
 	}
-	s.plan = plan
+	return nil
+}
+
+// planEvents turns the events of the plan into the timeline.
+func (s *capture) planEvents() error {
+	plan := s.plan
 	s.resolveAliases()
 	if plan.Guessed {
 		s.assume(scenario.Assumption{
@@ -80,6 +107,7 @@ func (s *capture) adopt(plan Plan) error {
 	if plan.grows() { // batch work then starts with all else that scales
 		return s.grow()
 	}
+	s.sizeAutoscaled()
 	s.startBatches()
 	return nil
 }
@@ -91,18 +119,6 @@ func (s *capture) replaceNodes(p *pool, nodes int) {
 }
 
 func divideUp(a, b int) int { return (a + b - 1) / b }
-
-func (s *capture) rollOut() {
-	s.assume(scenario.Assumption{
-		Code: "Rollout", Weight: scenario.Assumed, Action: editTimeline,
-		Message: "The first container of each workload is assumed to get a new image. Jobs and bare pods keep theirs.",
-	})
-	for _, w := range s.sortedWorkloads() {
-		if !slices.Contains([]string{jobKind, cronJobKind, podKind}, w.kind()) {
-			s.timeline = append(s.timeline, draft.Event{SetImage: &draft.SetImage{Workload: w.name}})
-		}
-	}
-}
 
 // addPlan adds the mirror, the faults and the timeline.
 func (s *capture) addPlan(spec *draft.Spec) {

@@ -1,13 +1,14 @@
 package capture
 
 import (
-	"maps"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
-	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/plugin/internal/guess"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate/scenario"
 )
@@ -30,18 +31,61 @@ func (f nodeFacts) rulesOut(r corev1.NodeSelectorRequirement) bool {
 	return false
 }
 
-// exclude reports whether a pod can run on none of the nodes.
-func (f nodeFacts) exclude(spec *corev1.PodSpec) bool {
+// isCertain reports whether every Linux worker meets a requirement, unless somebody has labeled it to keep such pods away.
+func isCertain(r corev1.NodeSelectorRequirement) bool {
+	has := func(value string) bool { return slices.Contains(r.Values, value) }
+	switch strings.TrimPrefix(r.Key, "beta.") {
+	case corev1.LabelOSStable:
+		return r.Operator == corev1.NodeSelectorOpExists || r.Operator == corev1.NodeSelectorOpIn && has("linux") || r.Operator == corev1.NodeSelectorOpNotIn && !has("linux")
+	case corev1.LabelArchStable:
+		return r.Operator == corev1.NodeSelectorOpExists || r.Operator == corev1.NodeSelectorOpIn && has("amd64") && has("arm64")
+	}
+	return r.Operator == corev1.NodeSelectorOpNotIn || r.Operator == corev1.NodeSelectorOpDoesNotExist
+}
+
+// namesNodes reports whether a requirement lists nodes by name. No new node meets it.
+func namesNodes(r corev1.NodeSelectorRequirement) bool {
+	return r.Operator == corev1.NodeSelectorOpIn && (r.Key == corev1.LabelHostname || r.Key == metav1.ObjectNameField)
+}
+
+// requirementsOf returns all that a pod asks of its node, as alternatives. A node must meet each requirement of one.
+func requirementsOf(spec *corev1.PodSpec) (alternatives [][]corev1.NodeSelectorRequirement) {
+	var common []corev1.NodeSelectorRequirement
+	require := func(key, value string) {
+		common = append(common, corev1.NodeSelectorRequirement{Key: key, Operator: corev1.NodeSelectorOpIn, Values: []string{value}})
+	}
 	for key, value := range spec.NodeSelector {
-		if f.rulesOut(corev1.NodeSelectorRequirement{Key: key, Operator: corev1.NodeSelectorOpIn, Values: []string{value}}) {
-			return true
-		}
+		require(key, value)
 	}
-	if spec.OS != nil && !slices.Contains(f.systems, string(spec.OS.Name)) {
-		return true
+	if spec.OS != nil {
+		require(corev1.LabelOSStable, string(spec.OS.Name))
 	}
-	terms := requiredTerms(spec)
-	return len(terms) > 0 && !slices.ContainsFunc(terms, func(t corev1.NodeSelectorTerm) bool { return !slices.ContainsFunc(t.MatchExpressions, f.rulesOut) })
+	if spec.NodeName != "" {
+		require(metav1.ObjectNameField, spec.NodeName)
+	}
+	for _, term := range requiredTerms(spec) {
+		alternatives = append(alternatives, slices.Concat(common, term.MatchExpressions, term.MatchFields))
+	}
+	if len(alternatives) == 0 {
+		return append(alternatives, common)
+	}
+	return alternatives
+}
+
+// alwaysRequires reports whether each alternative of a pod has a requirement that matches.
+func alwaysRequires(spec *corev1.PodSpec, matches func(corev1.NodeSelectorRequirement) bool) bool {
+	return !slices.ContainsFunc(requirementsOf(spec), func(all []corev1.NodeSelectorRequirement) bool { return !slices.ContainsFunc(all, matches) })
+}
+
+// exclude reports whether a pod can run on none of the nodes.
+func (f nodeFacts) exclude(spec *corev1.PodSpec) bool { return alwaysRequires(spec, f.rulesOut) }
+
+// isPinned reports whether a pod can run only on nodes that it names.
+func isPinned(spec *corev1.PodSpec) bool { return alwaysRequires(spec, namesNodes) }
+
+// needsLabels reports whether it depends on the labels of a Linux worker that a pod runs there.
+func needsLabels(spec *corev1.PodSpec) bool {
+	return alwaysRequires(spec, func(r corev1.NodeSelectorRequirement) bool { return !isCertain(r) })
 }
 
 // requiredTerms returns the alternatives of a pod's required node affinity.
@@ -55,37 +99,44 @@ func choosesNodes(spec *corev1.PodSpec) bool {
 	return len(spec.NodeSelector) > 0 || len(requiredTerms(spec)) > 0
 }
 
-// dropDaemonSetsOfOtherNodes takes the nodes for workers that run Linux, and Windows too if another workload needs that. Many
-// charts come with a DaemonSet for Windows or for the control plane, which starts no pod on such a node.
+// dropDaemonSetsOfOtherNodes takes the nodes for workers that run Linux, and perhaps Windows if another workload needs that. Many
+// charts come with a DaemonSet for Windows or for the control plane, which starts no pod on a new worker. Whether the nodes match
+// any other selector is a guess.
 func (s *capture) dropDaemonSetsOfOtherNodes() {
 	all := s.sortedWorkloads()
-	nodes, windows := nodeFacts{systems: []string{"linux"}}, nodeFacts{systems: []string{"windows"}}
+	nodes := nodeFacts{systems: []string{"linux"}}
+	windows := nodeFacts{systems: []string{"windows"}}
 	if slices.ContainsFunc(all, func(w *workload) bool {
 		return w.owner.Kind != daemonSetKind && nodes.exclude(&w.sample.Spec) && !windows.exclude(&w.sample.Spec)
 	}) {
 		nodes.systems = append(nodes.systems, "windows")
 	}
-	dropped := view.Where(all, func(w *workload) bool { return w.owner.Kind == daemonSetKind && nodes.exclude(&w.sample.Spec) })
-	if len(dropped) == len(all) { // then the question is about their nodes
-		return
+	isElsewhere := func(w *workload) bool {
+		return w.owner.Kind == daemonSetKind && (nodes.exclude(&w.sample.Spec) || isPinned(&w.sample.Spec))
 	}
-	weight := scenario.LeftOut
-	if s.plan.RollOut { // they would pull on their own nodes
-		weight = scenario.NotCounted
-	}
-	s.assumeOf("DaemonSet", scenario.Assumption{
-		Code: "DaemonSetsOfOtherNodes", Weight: weight, Objects: view.Each(dropped, func(w *workload) string { return w.name }),
-		Message: "The nodes are assumed to be Linux workers, so the scenario leaves out %s whose node selector or affinity asks for Windows or the control plane.",
-		Action:  "To use the real nodes, " + readTheCluster,
-	})
-	for _, w := range dropped {
-		delete(s.workloads, w.owner)
-	}
-	used := map[string]bool{}
-	for _, w := range s.workloads {
-		for _, pull := range w.pulls {
-			used[s.images[pull.Image].name] = true
+	// If nothing else runs, the question is about the nodes of these DaemonSets.
+	hasOthers := len(view.Where(all, isElsewhere)) < len(all)
+	var elsewhere []string
+	for _, w := range all {
+		usual := guess.High
+		if hasOthers && isElsewhere(w) {
+			usual = guess.Low
+		}
+		switch {
+		case w.owner.Kind != daemonSetKind || !needsLabels(&w.sample.Spec):
+		case usual == guess.Low && !s.plan.RollOut: // in a rollout, it pulls on its own nodes
+			elsewhere = append(elsewhere, w.name)
+			delete(s.workloads, w.owner)
+		case s.decideFor(w, guess.NodeSelectors, usual).Side == guess.Low:
+			delete(s.workloads, w.owner)
 		}
 	}
-	maps.DeleteFunc(s.images, func(_ core.Image, i *image) bool { return !used[i.name] })
+	s.assumeOf("DaemonSet", scenario.Assumption{
+		Code: OtherNodesCode, Weight: scenario.LeftOut, Objects: elsewhere,
+		Message: "New nodes are assumed to be Linux workers, so the scenario leaves out %s for Windows, the control plane or named nodes.",
+		Action:  "To use the real nodes, " + readTheCluster,
+	})
 }
+
+// OtherNodesCode is the code of the assumption that names the DaemonSets which start no pod on a new worker.
+const OtherNodesCode = "DaemonSetsOfOtherNodes"

@@ -43,6 +43,7 @@ func (s *capture) draftOfCluster(name string) *draft.Scenario {
 
 // finish adds the assumptions to the rest of a spec. Drafting that rest has collected most of them.
 func (s *capture) finish(name string, spec draft.Spec, title string) *draft.Scenario {
+	s.assumeGuesses()
 	s.assumePullSecrets()
 	s.assumeNeverKept()
 	s.assumeSettings()
@@ -51,7 +52,7 @@ func (s *capture) finish(name string, spec draft.Spec, title string) *draft.Scen
 	spec.Assumptions = s.draftAssumptions()
 	spec.AssumptionsComment = "Every result shows these. Remove an entry when you have corrected the scenario."
 	spec.Horizon = horizon
-	return &draft.Scenario{Title: title, Name: name, Spec: spec}
+	return &draft.Scenario{Title: title, Name: name, Spec: spec, Guesses: s.guesses}
 }
 
 // horizon is the length of every imported run.

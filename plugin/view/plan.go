@@ -40,8 +40,8 @@ func PlanHeadline(w io.Writer, plan Plan, st Style) error {
 	return p.flush(w)
 }
 
-// PlanPage shows the verdict, what to do first, the causes, the remedies and the weightiest assumptions. `-o wide` adds all other
-// remedies and assumptions, and the account of the input.
+// PlanPage shows the verdict, what to do first, the causes, the remedies and the assumptions that could change the verdict.
+// `-o wide` adds all other remedies and assumptions, and the account of the input.
 func PlanPage(w io.Writer, plan Plan, st Style) error {
 	p := fitted(st)
 	if headline, _ := plan.Result.Summary(); headline != plan.Shown {
@@ -65,6 +65,7 @@ func PlanPage(w io.Writer, plan Plan, st Style) error {
 		p.commandField("save a copy", "%s", st.auditCommand(plan.LostImages))
 	}
 	p.alternatives(plan.Alternatives)
+	p.settlements(plan.Readings)
 	if plan.AcceptCommand != "" {
 		p.field("or accept", "To get a verdict on the counted part alone, run:")
 		p.commandField("", "%s", plan.AcceptCommand)
@@ -91,6 +92,9 @@ func PlanPage(w io.Writer, plan Plan, st Style) error {
 	}
 	p.blank()
 	shown, rest := plan.Result.Guesses(p.roomForGuesses(plan))
+	if st.Wide {
+		shown = append(shown, rest...)
+	}
 	for _, a := range shown {
 		p.assumption(a, st.Wide)
 	}
@@ -106,9 +110,6 @@ func PlanPage(w io.Writer, plan Plan, st Style) error {
 // roomForGuesses returns how many assumptions fit on the screen, with a line to spare.
 func (p *page) roomForGuesses(plan Plan) int {
 	r := plan.Result
-	if p.style.Wide {
-		return len(r.Assumptions)
-	}
 	for count := maxGuesses; count > minGuesses; count-- {
 		trial := fitted(p.style)
 		if plan.Shown != "" {

@@ -25,6 +25,18 @@ func (p *page) alternatives(all []report.Alternative) {
 	}
 }
 
+// settlements adds the commands that settle the guess which matters most, if the verdict depends on guesses.
+func (p *page) settlements(readings *report.Readings) {
+	if !readings.Disagree() || len(readings.Guesses) == 0 {
+		return
+	}
+	for i, s := range readings.Guesses[0].Settlements {
+		if s.Command != "" {
+			p.commandField(when(i == 0, "settle"), "%s", s.Command)
+		}
+	}
+}
+
 // input adds the three lists of the account.
 func (p *page) input(in *report.Input) {
 	if in == nil {

@@ -37,6 +37,15 @@ func (l *workload) withImage(name string, im *image) []container {
 	return out
 }
 
+// after returns the containers that a rollout leads to.
+func (l *workload) after(w *World, rollout *scenario.SetImage) []container {
+	out := l.withImage(rollout.Container, w.names.image[rollout.Image])
+	for i, name := range rollout.Images {
+		out[i].image = w.names.image[name]
+	}
+	return out
+}
+
 // imagesOf returns the images of containers, each once.
 func imagesOf(containers []container) []ImageID {
 	out := make([]ImageID, 0, len(containers))

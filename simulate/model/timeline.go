@@ -21,7 +21,7 @@ func (w *World) applyEntry(i int) {
 		l.noteChange(w)
 	case e.SetImage != nil:
 		l := w.names.workload[e.SetImage.Workload]
-		l.switchTo(w, l.addSet(w, l.withImage(e.SetImage.Container, w.names.image[e.SetImage.Image])))
+		l.switchTo(w, l.addSet(w, l.after(w, e.SetImage)))
 	case e.Rollback != nil:
 		l := w.names.workload[e.Rollback.Workload]
 		l.switchTo(w, l.last)

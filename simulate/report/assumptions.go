@@ -82,19 +82,6 @@ func (r Result) Missing() []Assumption {
 	return slices.DeleteFunc(slices.Clone(r.Assumptions), func(a Assumption) bool { return a.Weight != NotCounted })
 }
 
-// Guesses divides what the scenario leaves out or assumes into a number of entries to show first, and the rest. The two weights
-// take turns, so that many settings that are left out do not hide that pulls are assumed to be anonymous.
-func (r Result) Guesses(count int) (first, rest []Assumption) {
-	of := func(w Weight) []Assumption {
-		return slices.DeleteFunc(slices.Clone(r.Assumptions), func(a Assumption) bool { return a.Weight != w || a.Remedy != "" })
-	}
-	leftOut := of(LeftOut)
-	assumed := of(Assumed)
-	i := min(len(leftOut), max((count+1)/2, count-len(assumed)))
-	j := min(len(assumed), count-i)
-	return slices.Concat(leftOut[:i], assumed[:j]), slices.Concat(leftOut[i:], assumed[j:])
-}
-
 func (r Result) isIncomplete() bool { return len(r.Missing()) > 0 }
 
 // MayLackPulls reports whether anything is not counted but pods that fit on no node, which pull nothing.

@@ -15,6 +15,9 @@ type Plan struct {
 	Summary string `json:"summary"`
 	// Verdict says whether the pulls hold without Pace, and with what margin.
 	Verdict *Verdict `json:"verdict"`
+	// Readings compares the low and the high reading of what the input leaves open. It is absent if nothing is open. The other
+	// fields are about the high reading, or about the low one if only that holds.
+	Readings *Readings `json:"readings,omitempty"`
 	// LostImages lists the images in use that can no longer be pulled, according to Pace's controller. It is absent unless the event
 	// adds or replaces nodes. With --replace-nodes, all figures leave out the pods of these images.
 	LostImages []NodeOnlyImage `json:"lostImages,omitempty"`
@@ -102,6 +105,7 @@ func (r Result) Plan() Plan {
 		Version:         r.Version,
 		Summary:         strings.TrimSpace(headline + " " + detail),
 		Verdict:         r.Verdict,
+		Readings:        r.Readings,
 		LostImages:      r.LostImages,
 		PreloadedImages: r.PreloadedImages,
 		Downtime:        r.plannedDowntime(),
@@ -116,6 +120,9 @@ func (r Result) Plan() Plan {
 		Assumptions:     append([]Assumption{}, r.Assumptions...),
 		Origins:         a.Origins,
 		Uncertainty:     a.Uncertainty,
+	}
+	if r.Readings != nil && r.finds(Hold) && !r.HasDowntime() {
+		plan.countSetUpFirst()
 	}
 	switch {
 	case r.FailsForLostImages():
@@ -158,6 +165,13 @@ func (r Result) PlanShowsTrials() bool {
 // completeFirst puts the way to a complete scenario before any remedy.
 func (p *Plan) completeFirst() {
 	p.DoFirst = "Add what is not counted to the scenario."
+	if p.Readings.Disagree() && len(p.Readings.Guesses) > 0 && len(p.Readings.Guesses[0].Settlements) > 0 {
+		isFirst := func(a Assumption) bool { return a.Code == p.Readings.Guesses[0].Code }
+		if p.Missing = slices.DeleteFunc(p.Missing, isFirst); len(p.Missing) == 0 || p.Missing[0].Code != "Alternatives" && p.Readings.has(p.Missing[0].Code) {
+			p.DoFirst = "Settle the guess with one of these commands."
+			return
+		}
+	}
 	if i := slices.IndexFunc(p.Missing, func(a Assumption) bool { return a.Action != "" }); i >= 0 {
 		first := &p.Missing[i]
 		p.DoFirst = first.Action

@@ -67,6 +67,8 @@ type Result struct {
 	// LostImages can no longer be pulled, and PreloadedImages are never pulled. Only `plan` knows them.
 	LostImages      []NodeOnlyImage `json:"-"`
 	PreloadedImages []NodeOnlyImage `json:"-"`
+	// Readings compares the result with another reading of its input. Only `plan` knows one.
+	Readings *Readings `json:"-"`
 	// Date is when the result was computed. The page shows it, unless it is zero.
 	Date time.Time `json:"-"`
 }

@@ -27,11 +27,17 @@ func (r Result) Summary() (headline, detail string) {
 
 func (r Result) verdictInWords() (headline string, sentences []string) {
 	v := r.Verdict
+	if v.Result == CannotTell && r.Readings.Disagree() {
+		return r.disagreement()
+	}
 	wait, _ := r.timing(v.Run, byLongestWait)
 	switch v.Result {
 	case DoNotHold:
 		headline = "The pulls do not hold: " + v.shortage() + "."
 		sentences = []string{capitalized(wait) + ".", r.reach(), v.otherQuotas()}
+		if r.MayLackPulls() {
+			sentences = slices.Insert(sentences, 0, mayNeedMore)
+		}
 	case CannotTell:
 		headline = "Cannot tell whether the pulls hold: " + v.countedPart() + ", but not everything is counted."
 		sentences = []string{v.Margin.roomForDaemonSets()}
@@ -51,7 +57,7 @@ func (r Result) verdictInWords() (headline string, sentences []string) {
 	case found && v.Result == DoNotHold && d.Otherwise.Holds() && !r.isIncomplete():
 		sentences = slices.Insert(sentences, 0, "They hold if "+d.Condition+".")
 	}
-	return headline, nonEmpty(sentences...)
+	return headline, nonEmpty(append(r.agreement(), sentences...)...)
 }
 
 // shortage says why the pulls do not hold.

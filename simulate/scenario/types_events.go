@@ -43,6 +43,11 @@ type (
 		Container string `json:"container,omitempty"`
 		// Image is the new image. Defaults to a new version of the container's image, in which only the last layer differs.
 		Image string `json:"image,omitempty"`
+		// AllContainers gives every container and init container a new version of its image, in one rollout. It cannot be
+		// combined with `container` or `image`.
+		AllContainers bool `json:"allContainers,omitempty"`
+		// Images has those versions, in the order of Workload.AllContainers.
+		Images []string `json:"-"`
 	}
 	Rollback struct {
 		// Workload is the name of the workload to roll back.

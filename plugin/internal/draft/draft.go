@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/plugin/internal/guess"
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
@@ -21,6 +22,8 @@ type Scenario struct {
 	Title string
 	Name  string
 	Spec  Spec
+	// Guesses has the places at which an import has taken a side. The file has them only as assumptions.
+	Guesses []guess.Guess
 }
 
 // Spec has the fields of a scenario in the order of the file.
@@ -243,7 +246,9 @@ type Scale struct {
 }
 
 type SetImage struct {
-	Workload string `draft:"workload"`
+	Workload      string `draft:"workload"`
+	Container     string `draft:"container,omitzero"`
+	AllContainers bool   `draft:"allContainers,omitzero"`
 }
 
 type AddNodes struct {

@@ -10,7 +10,6 @@ import (
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/plugin/internal/draft"
 	"github.com/pullpace/pace/plugin/internal/manifest"
-	"github.com/pullpace/pace/plugin/internal/repository"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate/report"
 	"github.com/pullpace/pace/simulate/scenario"
@@ -23,59 +22,59 @@ const manyOmissions = 12
 var assumptionCode = regexp.MustCompile(`^[A-Z][A-Za-z]+$`)
 
 // acceptedCodes returns the values of --accept that are not about the manifests, but about what the import or the simulation finds.
-func (o *Importer) acceptedCodes() []string {
-	if o.Manifests.repository == nil {
-		return nil
-	}
-	return view.Where(o.Manifests.repository.accept, func(name string) bool {
+func (o *Importer) acceptedCodes(files manifest.Result) []string {
+	return view.Where(o.Manifests.accepted(), func(name string) bool {
 		isOfManifests := func(m manifest.Omission) bool {
 			return name == string(m.Cause) || strings.HasPrefix(m.Handle+"/", name+"/")
 		}
-		return assumptionCode.MatchString(name) && !slices.ContainsFunc(o.files.Omissions, isOfManifests)
+		return assumptionCode.MatchString(name) && !slices.ContainsFunc(files.Omissions, isOfManifests)
 	})
 }
 
-// accepting adds the accepted codes to a draft, so that a saved scenario has the same verdict.
-func (o *Importer) accepting(d *draft.Scenario, err error) (*draft.Scenario, error) {
-	if codes := o.acceptedCodes(); err == nil && len(codes) > 0 {
+// addAccepted adds the accepted codes to a draft, if there is one, so that a saved scenario has the same verdict.
+func (o *Importer) addAccepted(d *draft.Scenario, files manifest.Result) {
+	if codes := o.acceptedCodes(files); d != nil && len(codes) > 0 {
 		d.Spec.Assumptions = append(d.Spec.Assumptions, draft.Assumption{
 			Code: report.AcceptedAssumptions, Weight: scenario.LeftOut, Objects: codes,
 			Message: "The verdict leaves out what is not counted under the accepted codes.",
 		})
 	}
-	return d, err
 }
 
 // Answer returns the plan of a result, with the account of the input and the commands that complete it.
-func (o *Importer) Answer(result report.Result) report.Plan {
+func (o *Importer) Answer(source *Source, result report.Result) report.Plan {
+	files := source.files
 	plan := result.Plan()
 	if o.anonymize || o.Manifests.repository == nil { // all of these have names
 		return plan
 	}
 	// The import and the simulation find omissions too, such as injected sidecars.
 	further := view.Where(result.Missing(), func(a report.Assumption) bool {
-		return !slices.ContainsFunc(o.files.Omissions, func(m manifest.Omission) bool { return !m.Accepted && string(m.Cause) == a.Code })
+		return !slices.ContainsFunc(files.Omissions, func(m manifest.Omission) bool { return !m.Accepted && string(m.Cause) == a.Code })
 	})
 	if o.Manifests.Given() {
-		plan.Input = inputOf(o.files.Account, further)
+		plan.Input = inputOf(files.Account, further)
 	}
-	plan.Alternatives = view.Each(o.Manifests.repository.choices.Alternatives, func(a repository.Alternative) report.Alternative {
-		command := o.Manifests.repeat()
-		for _, name := range a.Choose {
-			command += shell.Command(" --choose %s", name)
+	if result.Readings != nil {
+		for _, g := range result.Readings.Guesses {
+			for i, s := range g.Settlements {
+				g.Settlements[i].Command = o.Manifests.repeat() + " " + s.Flag
+			}
 		}
-		return report.Alternative{Name: strings.Join(a.Choose, ", "), Command: command}
-	})
+	}
+	if source.Choice == "" && (result.Verdict == nil || result.Verdict.Result != report.Hold || result.HasAccepted()) {
+		plan.Alternatives = view.Each(o.Manifests.repository.choices.Alternatives, o.choiceOf)
+	}
 	if result.Verdict == nil || result.Verdict.Result != report.CannotTell {
 		return plan
 	}
 	switch {
 	case !result.MayLackPulls(): // any other omission may hide a DaemonSet, so only the user can name it
 		plan.AcceptCommand = o.Manifests.repeat() + " --accept " + result.Missing()[0].Code
-	case len(further) == 0 && o.Manifests.repository.choices.Main != "" && onlyUnreached(o.files.Omissions):
+	case len(further) == 0 && o.Manifests.repository.choices.Main != "" && onlyUnreached(files.Omissions):
 		plan.DoFirst = "Nothing in the input deploys what is not counted. Unless you apply it by hand, choose what you do deploy:"
 		plan.DoFirstCommand = o.Manifests.repeat() + shell.Command(" --choose %s", o.Manifests.repository.choices.Main)
-	case needsTheCluster(o.files.Omissions):
+	case needsTheCluster(files.Omissions):
 		plan.DoFirst = "Much is not counted, so ask the live cluster: run `plan` without -f, -k and --nodes."
 		plan.DoFirstCommand = ""
 	}

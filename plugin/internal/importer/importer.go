@@ -6,6 +6,7 @@ import (
 	"context"
 	"crypto/rand"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -19,6 +20,7 @@ import (
 	"github.com/pullpace/pace/plugin/internal/cli"
 	"github.com/pullpace/pace/plugin/internal/copies"
 	"github.com/pullpace/pace/plugin/internal/draft"
+	"github.com/pullpace/pace/plugin/internal/guess"
 	"github.com/pullpace/pace/plugin/internal/inventory"
 	"github.com/pullpace/pace/plugin/internal/manifest"
 	"github.com/pullpace/pace/plugin/view"
@@ -33,8 +35,8 @@ type Importer struct {
 	anonymize bool
 	Manifests ManifestReader
 	nodes     int
-	Plan      capture.Plan    // what the flags ask for
-	files     manifest.Result // once they are read
+	assume    []string
+	Plan      capture.Plan // what the flags ask for
 }
 
 const maxImportedNodes = capture.MaxNodes
@@ -56,6 +58,7 @@ func (o *Importer) AddFlags(cmd *cobra.Command) {
 	flags.StringSliceVar(&o.Plan.Outages, "outage", nil, "host of a registry that is down for the first hour; may be repeated")
 	flags.StringSliceVar(&o.Plan.Mirrors, "mirror", nil, "host of a registry for which you have a pull-through cache, such as docker.io; may be repeated")
 	flags.StringVar((*string)(&o.Plan.Login), "login", "", "pods pull from Docker Hub with credentials; write --login=paid for a plan without a rate limit")
+	flags.StringArrayVar(&o.assume, "assume", nil, "settle a guess, as NAME=low or NAME=high; NAME is its code, such as NodeSelectors, or a workload; may be repeated")
 	flags.Lookup("login").NoOptDefVal = string(capture.FreeLogin)
 	flags.Lookup("grow-to").Annotations = map[string][]string{cli.WantAnnotation: {"a number of nodes, such as 200; for a factor, use --grow-by"}}
 	flags.Lookup("grow-by").Annotations = map[string][]string{cli.WantAnnotation: {"a factor without a unit, such as 2 for twice as many nodes"}}
@@ -79,11 +82,43 @@ func (o *Importer) Complete(cmd *cobra.Command, _ []string) error {
 			return err
 		}
 	}
+	if err := o.settleGuesses(); err != nil {
+		return err
+	}
 	// Scripts fill in the empty timeline of a plain import, so that gets no event.
 	if o.Manifests.Given() || slices.ContainsFunc([]string{"outage", "mirror", "login"}, given) {
 		o.AssumeAnEvent()
 	}
 	return nil
+}
+
+// settleGuesses reads --assume. To accept what a guess leaves uncounted is to take its low reading.
+func (o *Importer) settleGuesses() error {
+	var accepted []string
+	for _, name := range o.Manifests.accepted() {
+		if name == capture.OtherNodesCode {
+			name = string(guess.NodeSelectors)
+		}
+		if guess.WordingOf(guess.Code(name)).Low != "" {
+			accepted = append(accepted, name+"="+string(guess.Low))
+		}
+	}
+	settled, err := guess.ParseSettled(append(accepted, o.assume...))
+	if err != nil {
+		return cli.Usagef("--assume %v", err)
+	}
+	o.Plan.Reading.Settled = settled
+	return nil
+}
+
+// NoteIdleSettlements warns of the names in --assume that settle nothing in a draft, which are most likely misspelled.
+func (o *Importer) NoteIdleSettlements(d *draft.Scenario) {
+	for _, name := range slices.Sorted(maps.Keys(o.Plan.Reading.Settled)) {
+		isUsed := slices.ContainsFunc(d.Guesses, func(g guess.Guess) bool { return g.SettledBy == name })
+		if !isUsed && guess.WordingOf(guess.Code(name)).Code == "" {
+			o.Session.Notef("warning: --assume %s has no effect, because no guess of this event has that code or workload", name)
+		}
+	}
 }
 
 // AssumeAnEvent lets the cluster double, unless a flag starts pods.
@@ -111,6 +146,16 @@ type Source struct {
 	// WithDaemonSets returns the same manifests with a number of further DaemonSets, each with its own image from Docker Hub. It is
 	// nil for a cluster.
 	WithDaemonSets func(count int) *Source
+	// IsAnonymous says that its scenarios have hashes in place of names.
+	IsAnonymous bool
+	// Alternatives has the input with each choice that the user has yet to make, and Together the input with all of them. Both are
+	// nil unless every alternative could be read.
+	Alternatives []*Source
+	Together     *Source
+	// Choice names one of those alternatives.
+	Choice string
+
+	files manifest.Result // empty for a cluster
 }
 
 // Read reads the manifests, or the cluster if the flags name none.
@@ -125,7 +170,7 @@ func (o *Importer) Read(ctx context.Context) (*Source, error) {
 			return nil, err
 		}
 		source := o.onNodes(files, names, o.nodes)
-		source.NodeOnly = o.withoutNames(o.nodeOnlyInFiles(files))
+		o.addAlternatives(source, files, names)
 		return source, nil
 	}
 	c, err := o.Session.Connect()
@@ -144,23 +189,29 @@ func (o *Importer) Read(ctx context.Context) (*Source, error) {
 	}
 	nodeOnly = o.withoutNames(nodeOnly)
 	ofPlan := func(plan capture.Plan) (*draft.Scenario, error) {
-		d, err := o.accepting(capture.Draft(live, o.name, names, plan))
+		d, err := capture.Draft(live, o.name, names, plan)
+		o.addAccepted(d, manifest.Result{})
 		if err == nil && o.Plan.ReplaceNodes {
 			noteLost(d, nodeOnly.LostImages)
 		}
 		return d, err
 	}
-	return &Source{Nodes: capture.UsableNodes(live), Budgets: o.unlessAnonymous(live.Budgets), NodeOnly: nodeOnly, draft: ofPlan}, nil
+	return &Source{Nodes: capture.UsableNodes(live), Budgets: o.unlessAnonymous(live.Budgets), NodeOnly: nodeOnly, IsAnonymous: o.anonymize, draft: ofPlan}, nil
 }
 
 func (o *Importer) onNodes(files capture.Manifests, names capture.Names, nodes int) *Source {
 	files.Nodes = nodes
 	return &Source{
-		Nodes:    nodes,
-		Mistakes: o.Manifests.Err(),
-		Budgets:  o.unlessAnonymous(files.Files.Surroundings.Budgets),
+		Nodes:       nodes,
+		Mistakes:    o.Manifests.Err(),
+		NodeOnly:    o.withoutNames(o.nodeOnlyInFiles(files)),
+		IsAnonymous: o.anonymize,
+		files:       files.Files,
+		Budgets:     o.unlessAnonymous(files.Files.Surroundings.Budgets),
 		draft: func(plan capture.Plan) (*draft.Scenario, error) {
-			return o.accepting(capture.DraftManifests(files, o.name, names, plan))
+			d, err := capture.DraftManifests(files, o.name, names, plan)
+			o.addAccepted(d, files.Files)
+			return d, err
 		},
 		Resized: func(nodes int) *Source { return o.onNodes(files, names, nodes) },
 		WithDaemonSets: func(count int) *Source {
@@ -221,6 +272,5 @@ func (o *Importer) readManifests(ctx context.Context) (capture.Manifests, error)
 		return capture.Manifests{}, err
 	}
 	namespace := *o.Session.Flags.Namespace
-	o.files = o.Manifests.Reader.Result(namespace)
-	return capture.Manifests{Files: o.files, Namespace: cmp.Or(namespace, metav1.NamespaceDefault), Nodes: o.nodes}, nil
+	return capture.Manifests{Files: o.Manifests.Reader.Result(namespace), Namespace: cmp.Or(namespace, metav1.NamespaceDefault), Nodes: o.nodes}, nil
 }

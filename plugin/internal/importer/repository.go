@@ -49,7 +49,7 @@ func (f *repositoryFlags) read(ctx context.Context, m *ManifestReader, paths []s
 	options := repository.Options{
 		Machine: repository.Machine{ReadText: m.s.ReadText, ReadDir: env.ReadDir, Disk: env.Disk, TempDir: env.TempDir, Helm: env.Helm},
 		Paths:   paths, Built: built, Choose: f.choose, Values: f.values, Checkouts: map[string]string{}, Fetch: f.fetch,
-		Progress: m.rendering.begin,
+		Progress: m.rendering.begin, NewReader: m.Reader.Another,
 	}
 	for _, checkout := range f.checkouts {
 		url, folder, _ := strings.Cut(checkout, "=")
@@ -63,4 +63,12 @@ func (f *repositoryFlags) read(ctx context.Context, m *ManifestReader, paths []s
 		return cli.Usagef("%v", wrong)
 	}
 	return err
+}
+
+// accepted returns the values of --accept.
+func (m *ManifestReader) accepted() []string {
+	if m.repository == nil {
+		return nil
+	}
+	return m.repository.accept
 }

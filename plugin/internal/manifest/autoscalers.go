@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"math"
+	"strconv"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -61,7 +62,25 @@ func parseAutoscaler(source *object, u *unstructured.Unstructured) (autoscaler, 
 	}
 	a.minimum = minimum
 	a.maximum = maximum
+	if scheduled, isKnown := scheduledReplicas(u); isKnown {
+		a.maximum = min(maximum, max(scheduled, minimum, 1))
+	}
 	return a, nil
+}
+
+// scheduledReplicas returns the most pods that KEDA asks for, if all triggers are schedules. Any other can reach the maximum.
+func scheduledReplicas(u *unstructured.Unstructured) (most int64, isKnown bool) {
+	spec := mapAt(u.Object, "spec")
+	triggers := mapsIn(spec["triggers"])
+	for _, trigger := range triggers {
+		desired, err := strconv.ParseInt(fmt.Sprint(mapAt(trigger, "metadata")["desiredReplicas"]), 10, 32)
+		if textIn(trigger, "type") != "cron" || err != nil {
+			return 0, false
+		}
+		most = max(most, desired)
+	}
+	hasFormula := mapAt(spec, "advanced", "scalingModifiers") != nil
+	return max(most, number(mapAt(spec, "fallback")["replicas"])), len(triggers) > 0 && !hasFormula
 }
 
 // replicasAt returns the number in the first of some fields that the object has, and the path of that field.

@@ -73,7 +73,10 @@ func (r *Reader) Result(namespace string) Result {
 	}
 	result := Result{Unpriced: r.findUnpriced(), Surroundings: r.surroundings}
 	for _, o := range r.objects {
-		result.Workloads = append(result.Workloads, o.workloads...)
+		for _, w := range o.workloads {
+			w.Overlay = o.at.Overlay
+			result.Workloads = append(result.Workloads, w)
+		}
 		r.countWorkloads(o)
 	}
 	result.Workloads = append(result.Workloads, helperJobs...)

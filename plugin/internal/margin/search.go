@@ -10,8 +10,7 @@ import (
 	"github.com/pullpace/pace/internal/effort"
 	"github.com/pullpace/pace/plugin/capture"
 	"github.com/pullpace/pace/plugin/internal/importer"
-	"github.com/pullpace/pace/plugin/view"
-	"github.com/pullpace/pace/simulate"
+	"github.com/pullpace/pace/plugin/internal/simulation"
 	"github.com/pullpace/pace/simulate/report"
 	"github.com/pullpace/pace/simulate/scenario"
 )
@@ -142,16 +141,10 @@ func judge(ctx context.Context, spent *effort.Meter, imported func() (*scenario.
 	if err != nil {
 		return nil, err
 	}
-	withoutPace(sc)
-	result, err := simulate.Run(ctx, sc, simulate.Options{Verdict: true, Seeds: simulate.PlanSeeds})
+	result, err := simulation.Judge(ctx, sc)
 	if err != nil {
 		return nil, err
 	}
 	spent.Add(result.Events*int64(result.Verdict.Seeds) + importCost*int64(len(sc.Spec.Workloads)))
 	return result.Verdict, nil
-}
-
-func withoutPace(sc *scenario.Scenario) {
-	sc.Spec.Policies = view.Where(sc.Spec.Policies, func(p scenario.Policy) bool { return p.Unpaced != nil })
-	sc.Spec.Goals = nil
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/pullpace/pace/plugin/internal/manifest"
+	"github.com/pullpace/pace/plugin/view"
 )
 
 // Roots add up unless something shows that they are alternatives. A wrong sum needs more pulls than the cluster does, whereas a
@@ -123,6 +124,8 @@ type choice struct {
 	passed       []passedRoot
 	picked       []*root                     // by the user
 	rejected     []*root                     // the alternatives to those
+	elsewhere    []string                    // the paths of further roots for the clusters of those
+	doubted      map[*root]string            // the selected roots that may be for another cluster, with their paths
 	entries      map[string]*root            // the selected entry points, by the directories of their domains
 	clusters     map[string]manifest.Outcome // those that are not counted
 	alternatives []Alternative
@@ -138,7 +141,7 @@ type passedRoot struct {
 
 // choose selects the roots that the user has chosen, and those that have no alternative.
 func (r *repository) choose(roots []*root) *choice {
-	c := &choice{known: map[string]bool{}, clusters: map[string]manifest.Outcome{}, entries: map[string]*root{}}
+	c := &choice{known: map[string]bool{}, clusters: map[string]manifest.Outcome{}, entries: map[string]*root{}, doubted: map[*root]string{}}
 	chosen := map[*root]string{}
 	for _, name := range r.Choose {
 		for _, x := range r.rootsAt(name, roots) {
@@ -168,7 +171,7 @@ func (r *repository) choose(roots []*root) *choice {
 			open = append(open, x)
 		}
 	}
-	open = c.passOverUnreached(r, open, chosen)
+	open = c.passOverUnreached(r, c.passOverOtherClusters(r, open), chosen)
 	rivals := rivalIndex{}
 	for _, x := range open {
 		if chosen[x] == "" && x.contents.matters {
@@ -189,18 +192,31 @@ func (r *repository) choose(roots []*root) *choice {
 			c.entries[dir] = cmp.Or(c.entries[dir], x)
 		}
 	}
-	c.alternatives = r.alternativesOf(contested)
+	c.doubt(r, contested)
+	c.alternatives = r.alternativesOf(contested, roots, c.selected)
 	return c
 }
 
-// rootsAt returns the roots that a value of --choose names: those at that path, or else all below it.
+// rootsAt returns the roots that a value of --choose names: those at that path, or else all below it, or else all with that name.
 func (r *repository) rootsAt(name string, roots []*root) []*root {
 	path := r.real(name)
-	found := slices.DeleteFunc(slices.Clone(roots), func(x *root) bool { return x.path != path && !slices.Contains(x.files, path) })
-	if len(found) > 0 {
-		return found
+	for _, isNamed := range []func(*root) bool{
+		func(x *root) bool { return x.path == path || slices.Contains(x.files, path) },
+		func(x *root) bool { return within(x.path, path) },
+		func(x *root) bool { return !x.named && filepath.Base(x.path) == name },
+		func(x *root) bool { return x.label() == name },
+	} {
+		if found := view.Where(roots, isNamed); len(found) > 0 {
+			return found
+		}
 	}
-	return slices.DeleteFunc(slices.Clone(roots), func(x *root) bool { return !within(x.path, path) })
+	return nil
+}
+
+// label returns what a root has in common with those of other applications for the same cluster.
+func (x *root) label() string {
+	inside, _ := filepath.Rel(x.source.dir, x.path)
+	return cmp.Or(environmentIn(inside), filepath.Base(x.path))
 }
 
 // renderedIn returns the manifests from another source that were rendered from a chart or a kustomization, or nil.
@@ -233,11 +249,7 @@ func (r *repository) hasMarksOf(chart, manifests *root, roots []*root) bool {
 
 // alternativesOf returns one alternative for each root. If several applications each have a production and a staging, the
 // alternatives are all of production and all of staging.
-func (r *repository) alternativesOf(contested []*root) (all []Alternative) {
-	label := func(x *root) string {
-		inside, _ := filepath.Rel(x.source.dir, x.path)
-		return cmp.Or(environmentIn(inside), filepath.Base(x.path))
-	}
+func (r *repository) alternativesOf(contested, roots, selected []*root) (all []Alternative) {
 	listed := map[*root]bool{}
 	for _, x := range contested {
 		if listed[x] {
@@ -246,25 +258,44 @@ func (r *repository) alternativesOf(contested []*root) (all []Alternative) {
 		together := []*root{x}
 		for _, sameName := range []bool{true, false} {
 			for _, y := range contested {
-				fits := label(y) == label(x) && (!sameName || filepath.Base(y.path) == filepath.Base(x.path))
+				fits := y.label() == x.label() && (!sameName || filepath.Base(y.path) == filepath.Base(x.path))
 				if fits && !slices.Contains(together, y) && !slices.ContainsFunc(together, y.excludes) {
 					together = append(together, y)
 				}
 			}
 		}
-		var a Alternative
 		var named []*root
 		for _, y := range together {
 			listed[y] = true
 			// A root whose rivals are already ruled out counts without being named.
 			if slices.ContainsFunc(contested, func(z *root) bool { return y.excludes(z) && !slices.ContainsFunc(named, z.excludes) }) {
 				named = append(named, y)
-				a.Choose = append(a.Choose, r.show(y.path))
 			}
 		}
-		all = append(all, a)
+		all = append(all, Alternative{Choose: r.namesFor(named, slices.Concat(together, selected), roots)})
 	}
 	return all
+}
+
+// namesFor returns the values of --choose for some roots. A name such as "prod" takes the place of several paths, unless it would
+// choose a root that is not wanted.
+func (r *repository) namesFor(named, wanted, roots []*root) (names []string) {
+	const mostPaths = 2
+	for _, name := range []string{filepath.Base(named[0].path), named[0].label()} {
+		if len(named) <= mostPaths {
+			break
+		}
+		found := r.rootsAt(name, roots)
+		rest := view.Where(named, func(x *root) bool { return !slices.Contains(found, x) })
+		isUnwanted := func(x *root) bool { return x.contents.matters && !slices.Contains(wanted, x) }
+		if len(rest) < len(named)-1 && !slices.ContainsFunc(found, isUnwanted) {
+			names = append(names, name)
+			if named = rest; len(named) == 0 {
+				break
+			}
+		}
+	}
+	return append(names, view.Each(named, func(x *root) string { return r.show(x.path) })...)
 }
 
 // chooseCluster leaves out what goes to other clusters than the chosen one, or to any of several if none is chosen.

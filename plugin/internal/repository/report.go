@@ -22,6 +22,7 @@ func (r *repository) report(g *rendering, c *choice) {
 		if out.at.depth == 0 && podless[out.file] && !slices.ContainsFunc(out.objects, manifest.IsHelmfile) {
 			out.origin.Unreached = c.whyUnreached(r, out.file)
 		}
+		out.origin.Overlay = c.doubted[out.at.root]
 		outcome, isOut := c.clusters[out.at.cluster]
 		switch {
 		case out.at.depth == 0 && g.redeployed[out.file]: // such as an Application that manages its own directory
@@ -50,7 +51,14 @@ func (r *repository) report(g *rendering, c *choice) {
 		r.reader.Remark(remark.Cause, remark.Subject)
 	}
 	for _, name := range c.chosen {
-		r.reader.Remark(manifest.Chosen, name)
+		if !slices.Contains(r.tried, name) {
+			r.reader.Remark(manifest.Chosen, name)
+		}
+	}
+	for _, path := range c.elsewhere {
+		if len(r.tried) == 0 {
+			r.reader.Remark(manifest.Unreached, path)
+		}
 	}
 	for _, s := range r.sources {
 		r.reportSource(s, g, c, handed)

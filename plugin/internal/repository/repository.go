@@ -35,6 +35,8 @@ type Options struct {
 	Fetch bool
 	// Progress is told the name of each kustomization and chart before it is rendered.
 	Progress func(name string)
+	// NewReader returns a Reader for an alternative.
+	NewReader func() *manifest.Reader
 }
 
 // Built is the output of a kustomization that the caller has built.
@@ -56,7 +58,12 @@ type Machine struct {
 type Alternative struct {
 	// Choose has the values for Options.Choose that select it.
 	Choose []string
+	// Reader has been given the input with that choice. It is nil if there are more than maxCompared alternatives.
+	Reader *manifest.Reader
 }
+
+// maxCompared is how many alternatives are read although none is chosen. Each takes as long as the input with that choice.
+const maxCompared = 8
 
 // Choices are what the user has yet to choose.
 type Choices struct {
@@ -90,6 +97,7 @@ type repository struct {
 	refusal   error           // set once a limit is exceeded
 
 	chosenPaths     []string        // of Options.Choose
+	tried           []string        // the values of Choose that the user has not given, while an alternative is read
 	deployingCharts map[string]bool // see chartMayDeploy
 	configuring     map[string]bool // the directories of generators and transformers that are being built
 
@@ -125,21 +133,50 @@ func Read(ctx context.Context, reader *manifest.Reader, options Options) (Choice
 	if len(r.Values) > 0 && !slices.ContainsFunc(roots, func(x *root) bool { return x.form == chartForm }) {
 		return Choices{}, UsageError("--values is for a chart that nothing else deploys, and the input has none")
 	}
-	choice := r.choose(roots)
-	all := r.render(ctx, choice.selected, exact)
-	choice.chooseCluster(r, all)
-	if err := cmp.Or(ctx.Err(), r.refusal); err != nil {
+	choice, err := r.readChoice(ctx, roots)
+	if err != nil {
 		return Choices{}, err
 	}
 	if unknown := slices.IndexFunc(r.Choose, func(name string) bool { return !choice.known[name] }); unknown >= 0 {
 		return Choices{}, UsageError(fmt.Sprintf("--choose %s names nothing that the input deploys; run the command without it to list the alternatives", r.Choose[unknown]))
 	}
-	r.report(all, choice)
-	if len(r.Choose) > 0 {
-		reader.LeaveOutUnreached()
-		return Choices{Alternatives: choice.alternatives}, nil
+	choices := Choices{Alternatives: choice.alternatives}
+	if len(r.Choose) == 0 {
+		choices.Main = r.mainRoot(choice.selected)
 	}
-	return Choices{Alternatives: choice.alternatives, Main: r.mainRoot(choice.selected)}, nil
+	if len(choices.Alternatives) <= maxCompared {
+		r.readAlternatives(ctx, roots, choices.Alternatives)
+	}
+	return choices, ctx.Err()
+}
+
+// readChoice gives the Reader what the roots deploy with the values of Choose.
+func (r *repository) readChoice(ctx context.Context, roots []*root) (*choice, error) {
+	choice := r.choose(roots)
+	all := r.render(ctx, choice.selected, exact)
+	choice.chooseCluster(r, all)
+	if err := cmp.Or(ctx.Err(), r.refusal); err != nil {
+		return nil, err
+	}
+	r.report(all, choice)
+	if len(r.Choose) > len(r.tried) {
+		r.reader.LeaveOutUnreached()
+	}
+	return choice, nil
+}
+
+// readAlternatives reads the input once more for each alternative. One that exceeds a limit gets no Reader.
+func (r *repository) readAlternatives(ctx context.Context, roots []*root, alternatives []Alternative) {
+	given := r.Choose
+	for i, a := range alternatives {
+		r.tried = a.Choose
+		r.Choose = slices.Concat(given, a.Choose)
+		r.reader = r.NewReader()
+		if _, err := r.readChoice(ctx, roots); err != nil {
+			return
+		}
+		alternatives[i].Reader = r.reader
+	}
 }
 
 // readOptions reads the files and directories that options other than Paths name.

@@ -1,0 +1,93 @@
+package capture
+
+import (
+	"slices"
+
+	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/plugin/internal/guess"
+	"github.com/pullpace/pace/plugin/internal/manifest"
+	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/simulate/scenario"
+)
+
+// decide records a guess, and returns it with the side that the plan's reading takes.
+func (s *capture) decide(g guess.Guess, usual guess.Side, names ...string) guess.Guess {
+	g = s.plan.Reading.Decide(g, usual, names...)
+	s.guesses = append(s.guesses, g)
+	return g
+}
+
+// decideFor is decide for a guess about a workload.
+func (s *capture) decideFor(w *workload, code guess.Code, usual guess.Side) guess.Guess {
+	return s.decide(guess.Guess{Code: code, Subject: w.name, Workload: w.name}, usual, fullName(w.owner), w.name, w.owner.Name)
+}
+
+func mayDropDaemonSet(g guess.Guess) bool {
+	return g.Side == guess.Low && (g.Code == guess.NodeSelectors || g.Code == guess.OtherOverlays)
+}
+
+// pathName returns what the scenario calls a file or a directory.
+func (s *capture) pathName(path string) string {
+	if s.names.hidden() {
+		return s.names.called("path", path)
+	}
+	return path
+}
+
+// assumeGuesses says which side the scenario has taken of each guess.
+func (s *capture) assumeGuesses() {
+	for _, wording := range guess.Wordings() {
+		for _, side := range []guess.Side{guess.High, guess.Low} {
+			taken := view.Where(s.guesses, func(g guess.Guess) bool { return g.Code == wording.Code && g.Side == side })
+			s.assumeOf(wording.Noun, scenario.Assumption{
+				Code: string(wording.Code), Weight: scenario.Assumed, Message: wording.Message(side),
+				Objects: distinct(view.Each(taken, func(g guess.Guess) string { return g.Subject })),
+				Action:  "To change that, use --assume " + string(wording.Code) + "=" + string(side.Opposite()) + ".",
+			})
+		}
+	}
+}
+
+// dropOtherOverlays leaves out, in the low reading, what only an overlay for another cluster may deploy.
+func (s *capture) dropOtherOverlays() {
+	for _, w := range s.sortedWorkloads() {
+		if w.overlay == "" {
+			continue
+		}
+		g := guess.Guess{Code: guess.OtherOverlays, Subject: s.pathName(w.overlay), Workload: w.name}
+		if s.decide(g, guess.High, w.overlay).Side == guess.Low {
+			delete(s.workloads, w.owner)
+		}
+	}
+}
+
+// withSetups returns the plan with, in the low reading, the mirrors and the logins which the files set up. Files do not show that
+// every node uses them. Nor do they show the plan of an account, so the low reading has one without a rate limit.
+func (s *capture) withSetups(setups []manifest.Setup) Plan {
+	plan := s.plan
+	plan.Mirrors = slices.Clone(plan.Mirrors)
+	for _, host := range s.hosts() {
+		mayFail := len(s.rateLimitOf(host).limiters) > 0 || slices.Contains(s.plan.Outages, host)
+		if !mayFail || slices.Contains(s.plan.Mirrors, host) {
+			continue
+		}
+		for _, setup := range setups {
+			g := guess.Guess{Subject: s.pathName(setup.Source), Registry: s.names.registry(host)}
+			switch isForHost := setup.Registry == "" || inspect.Host(setup.Registry) == host; {
+			case !isForHost:
+			case setup.Kind == manifest.Mirror:
+				g.Code = guess.RepositoryMirror
+				if s.decide(g, guess.High).Side == guess.Low {
+					plan.Mirrors = view.AppendNew(plan.Mirrors, host)
+				}
+			case host == core.DockerHub && s.plan.Login == "":
+				g.Code = guess.RepositoryLogin
+				if s.decide(g, guess.High).Side == guess.Low {
+					plan.Login = PaidLogin
+				}
+			}
+		}
+	}
+	return plan
+}

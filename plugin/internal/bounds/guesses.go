@@ -1,0 +1,120 @@
+package bounds
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/pullpace/pace/internal/shell"
+	"github.com/pullpace/pace/plugin/internal/draft"
+	"github.com/pullpace/pace/plugin/internal/guess"
+	"github.com/pullpace/pace/plugin/internal/importer"
+	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/simulate/report"
+	"github.com/pullpace/pace/simulate/scenario"
+)
+
+// compared returns the figures of two readings, and the guesses that they differ by, first the one with most pulls at stake.
+func compared(source *importer.Source, low, high *Reading) *report.Readings {
+	both := report.NewReadings(low.verdict, high.verdict)
+	gap := both.High.Pulls - both.Low.Pulls
+	stakes := stakesOf(both.Registry, low, high)
+	unexplained := gap
+	for _, wording := range guess.Wordings() {
+		if wording.Code == guess.OtherOverlays && len(source.Alternatives) > 0 { // the choice may settle that too
+			continue
+		}
+		open := view.Where(high.Draft.Guesses, func(g guess.Guess) bool { return g.Code == wording.Code && isOpen(g) })
+		bySubject := map[string]int64{}
+		var pulls int64
+		for _, g := range open {
+			switch {
+			case g.Workload != "":
+				bySubject[g.Subject] += stakes[g.Workload]
+				pulls += stakes[g.Workload]
+				unexplained -= stakes[g.Workload]
+			case g.Registry == high.busiestHost(): // a mirror or a paid plan lifts the whole limit
+				bySubject[g.Subject] = both.High.Pulls
+				pulls = both.High.Pulls
+			}
+		}
+		maps.DeleteFunc(bySubject, func(_ string, pulls int64) bool { return pulls == 0 && gap > 0 })
+		if len(bySubject) > 0 {
+			subjects := slices.SortedFunc(maps.Keys(bySubject), func(a, b string) int { return cmp.Or(cmp.Compare(bySubject[b], bySubject[a]), cmp.Compare(a, b)) })
+			both.Guesses = append(both.Guesses, guessOf(wording, subjects, pulls, flagsOf(wording, high)))
+		}
+	}
+	if len(source.Alternatives) > 0 {
+		names := view.Each(source.Alternatives, func(s *importer.Source) string { return s.Choice })
+		both.Guesses = slices.Insert(both.Guesses, 0, guessOf(guess.WordingOf(guess.Alternatives), names, max(unexplained, 0), nil))
+		both.Alternatives = len(names)
+		both.Shown = high.Source.Choice
+	}
+	slices.SortStableFunc(both.Guesses, func(a, b report.Guess) int { return cmp.Compare(b.Pulls, a.Pulls) })
+	return both
+}
+
+// stakesOf returns how many more pulls each workload has in the high reading, from a registry or else from all.
+func stakesOf(registry string, low, high *Reading) map[string]int64 {
+	stakes := map[string]int64{}
+	for sign, r := range map[int64]*Reading{-1: low, 1: high} {
+		for _, s := range r.verdict.Run.Sources {
+			if registry == "" || s.Registry == registry {
+				stakes[s.Workload] += sign * s.Pulls
+			}
+		}
+	}
+	maps.DeleteFunc(stakes, func(_ string, pulls int64) bool { return pulls < 0 })
+	return stakes
+}
+
+// busiestHost returns the registry that is down, or else the one whose quota is tightest, as flags name it.
+func (r *Reading) busiestHost() string {
+	name := ""
+	if v := r.verdict; len(v.Outages) > 0 {
+		name = v.Outages[0]
+	} else if len(v.Quotas) > 0 {
+		name = v.Quotas[0].Registry
+	}
+	return strings.Replace(name, "Docker Hub", "docker.io", 1)
+}
+
+func guessOf(wording guess.Wording, subjects []string, pulls int64, flags []report.Settlement) report.Guess {
+	const named = 3
+	return report.Guess{
+		Code: string(wording.Code), Question: fmt.Sprintf(wording.Question, view.Few(subjects, named)), Objects: subjects, Pulls: pulls,
+		Settlements: flags, IsRemedy: wording.Code == guess.RepositoryMirror || wording.Code == guess.RepositoryLogin,
+	}
+}
+
+// flagsOf returns the flags that settle a guess, first those for the low reading.
+func flagsOf(wording guess.Wording, high *Reading) []report.Settlement {
+	assume := func(side guess.Side) string { return fmt.Sprintf("--assume %s=%s", wording.Code, side) }
+	flags := []report.Settlement{{Flag: assume(guess.Low), If: wording.IfLow}, {Flag: assume(guess.High), If: wording.IfHigh}}
+	switch {
+	case wording.Code == guess.RepositoryMirror && !high.Source.IsAnonymous:
+		flags[0].Flag = shell.Command("--mirror %s", high.busiestHost())
+	case wording.Code == guess.RepositoryLogin:
+		flags[0].Flag = "--login=paid"
+		flags = slices.Insert(flags, 0, report.Settlement{Flag: "--login", If: "for a free account"})
+	}
+	return flags
+}
+
+// leaveUncounted has the draft of a low reading say that the high one is not counted, in place of what it assumes.
+func leaveUncounted(d *draft.Scenario, guesses []report.Guess) {
+	for _, g := range guesses {
+		if g.Code == string(guess.Alternatives) { // the import has not counted them
+			continue
+		}
+		all := slices.DeleteFunc(d.Spec.Assumptions, func(a draft.Assumption) bool { return a.Code == g.Code && slices.Contains(a.Objects, g.Objects[0]) })
+		missing := len(view.Where(all, func(a draft.Assumption) bool { return a.Weight == scenario.NotCounted }))
+		d.Spec.Assumptions = slices.Insert(all, missing, draft.Assumption{
+			Code: g.Code, Weight: scenario.NotCounted,
+			Message: view.Clean(fmt.Sprintf("The count lacks up to %s, depending on %s.", view.Noun(int(g.Pulls), "pull"), g.Question)),
+			Action:  "Run `plan` with " + g.Flags() + ".",
+		})
+	}
+}

@@ -1,0 +1,81 @@
+package guess
+
+// Wording is how an answer tells of one kind of guess. A %s stands for its subjects, or for their number with the Noun.
+type Wording struct {
+	Code Code
+	Noun string
+	// Question continues "That depends on".
+	Question string
+	// IfLow and IfHigh follow the flag that settles the question.
+	IfLow, IfHigh string
+	// Low and High are the messages of the assumption.
+	Low, High string
+}
+
+// Message returns the message of a side.
+func (w Wording) Message(side Side) string {
+	if side == Low {
+		return w.Low
+	}
+	return w.High
+}
+
+// WordingOf returns the wording of a code. It is zero if no guess has that code.
+func WordingOf(code Code) Wording {
+	for _, w := range Wordings() {
+		if w.Code == code {
+			return w
+		}
+	}
+	return Wording{}
+}
+
+// Wordings returns all kinds of guesses.
+func Wordings() []Wording {
+	return []Wording{{
+		Code: Alternatives, Noun: "alternative",
+		Question: "which alternative you deploy (%s)",
+	}, {
+		Code: RepositoryMirror, Noun: "place",
+		Question: "whether the nodes use the mirror that is set up in %s",
+		IfLow:    "if they do", IfHigh: "if they do not",
+		Low:  "As with --mirror, the nodes are assumed to use the mirror that is set up in %s.",
+		High: "A mirror is set up in %s, but is not counted without --mirror.",
+	}, {
+		Code: RepositoryLogin, Noun: "place",
+		Question: "whether the pulls use the credentials that are set up in %s",
+		IfLow:    "for a paid plan", IfHigh: "if they are anonymous",
+		Low:  "As with --login=paid, the pulls are assumed to use the credentials that are set up in %s.",
+		High: "Credentials are set up in %s, but are not counted without --login.",
+	}, {
+		Code: NodeSelectors, Noun: "DaemonSet",
+		Question: "whether the nodes match the node selector of %s",
+		IfLow:    "if they do not", IfHigh: "if they do",
+		Low:  "No node is assumed to match the node selector or affinity of %s.",
+		High: "All nodes are assumed to match the node selector or affinity of %s.",
+	}, {
+		Code: OtherOverlays, Noun: "overlay",
+		Question: "whether this cluster runs the overlay %s",
+		IfLow:    "if it does not", IfHigh: "if it does",
+		Low:  "The cluster is assumed not to run %s whose path names another cluster.",
+		High: "The cluster is assumed to run %s whose path may name another cluster.",
+	}, {
+		Code: AutoscalerMaximum, Noun: "workload",
+		Question: "whether an autoscaler takes %s to its maximum",
+		IfLow:    "if the pods grow only with the nodes", IfHigh: "if it does",
+		Low:  "An autoscaler is assumed to stay at its minimum, or to add pods only in proportion to the nodes, for %s.",
+		High: "An autoscaler is assumed to ask for its maximum at once for %s, whatever its metrics and its behavior.",
+	}, {
+		Code: RenewedContainers, Noun: "workload",
+		Question: "which containers of %s get a new image",
+		IfLow:    "for the main one", IfHigh: "for all",
+		Low:  "Only the main container of %s is assumed to get a new image.",
+		High: "All containers of %s are assumed to get a new image.",
+	}, {
+		Code: Hooks, Noun: "hook",
+		Question: "whether the release runs the hook %s",
+		IfLow:    "if it does not", IfHigh: "if it does",
+		Low:  "The release is assumed not to run %s for an installation, a test, a failure or a removal.",
+		High: "The release is assumed to run %s for an installation, a test, a failure or a removal.",
+	}}
+}

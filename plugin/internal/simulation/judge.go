@@ -1,0 +1,17 @@
+package simulation
+
+import (
+	"context"
+
+	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/simulate"
+	"github.com/pullpace/pace/simulate/report"
+	"github.com/pullpace/pace/simulate/scenario"
+)
+
+// Judge returns a result that has only the verdict which `plan` would give. It takes the other policies from the scenario.
+func Judge(ctx context.Context, sc *scenario.Scenario) (report.Result, error) {
+	sc.Spec.Policies = view.Where(sc.Spec.Policies, func(p scenario.Policy) bool { return p.Unpaced != nil })
+	sc.Spec.Goals = nil
+	return simulate.Run(ctx, sc, simulate.Options{Verdict: true, Seeds: simulate.PlanSeeds})
+}
