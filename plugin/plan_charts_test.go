@@ -50,8 +50,8 @@ func TestLocalChartsAreRenderedWithTheirValues(t *testing.T) {
 		"one that is disabled":   {plus(chartIn("web", "web", "{name: db, repository: 'https://charts.test', condition: db.enabled}"), "web/values.yaml", "{replicas: 2, db: {enabled: false}}"), 2, ""},
 		"a chart that fails":     {plus(web, "web/templates/a.yaml", `{{ required "set a host" .Values.host }}`), 0, "UnrenderedCharts"},
 		"a link that leaves":     {plus(web, "../secret", "a", "web/files/a", "-> ../../../secret"), 0, "UnrenderedCharts"},
-		"values of environments": {plus(web, "web/values-prod.yaml", "replicas: 4"), 0, "Alternatives"},
-		"values of any name":     {plus(web, "web/values.yaml", "{replicas: 1, agent: {}}", "live/east.yaml", "agent: {enabled: true}"), 0, "Alternatives"},
+		"values of environments": {plus(web, "web/values-prod.yaml", "replicas: 4"), 1 + 4, ""}, // both alternatives
+		"values of any name":     {plus(web, "web/values.yaml", "{replicas: 1, agent: {}}", "live/east.yaml", "agent: {enabled: true}"), 1 + 1, ""},
 		"those of a cluster": {plus(web, "set.yaml", argoSet("generators: [{clusters: {}}]", "{{name}}",
 			ownSource("web", "helm: {ignoreMissingValueFiles: true, valueFiles: ['{{name}}.yaml']}"))), 1, "UnknownValues"},
 		"in a kustomization": {plusChart(map[string]string{"kustomization.yaml": "helmCharts: [{name: web, valuesInline: {replicas: 5}}]"}, "charts/web", "web", ""), 5, ""},

@@ -168,9 +168,10 @@ func TestValuesAndVariablesAreNotOverlooked(t *testing.T) {
 		return map[string]string{"web.yaml": appOf("web", 1), "a/a.yaml": appOf("a", "${A:=2}"), "k.yaml": fluxKustomization("a", "path: a, postBuild: {"+postBuild+"}")}
 	}
 	checkAll(t, map[string]repositoryCase{
-		"a key that only a template reads": {plus(plain, "web/east.yaml", "{agent: true, a: b, c: d}"), 0, "Alternatives"},
-		"values in JSON":                   {plus(plain, "web/east.json", `{"replicas": 3, "a": "b"}`), 0, "Alternatives"},
-		"a switch among other keys":        {plus(plain, "live/east.yaml", "{replicas: 3, a: b, c: d}"), 0, "Alternatives"},
+		// The chart with each of these files is an alternative to the chart without it, and both are counted.
+		"a key that only a template reads": {plus(plain, "web/east.yaml", "{agent: true, a: b, c: d}"), 1 + 1, ""},
+		"values in JSON":                   {plus(plain, "web/east.json", `{"replicas": 3, "a": "b"}`), 1 + 3, ""},
+		"a switch among other keys":        {plus(plain, "live/east.yaml", "{replicas: 3, a: b, c: d}"), 1 + 3, ""},
 		"the settings of a program":        {plus(plain, "etc/otel.yaml", "{service: {pipelines: {}}, receivers: {}, exporters: {}}"), 1, ""},
 
 		"the name of an Application":    {argo("valueFiles: ['$ARGOCD_APP_NAME.yaml']"), 5, ""},

@@ -62,7 +62,9 @@ func (p *planner) runPrinted(a answer) {
 		texts = append(texts, e.Command, e.Reason)
 	}
 	for _, alternative := range a.Alternatives {
-		texts = append(texts, alternative.Command)
+		if a.code == plugin.ExitUnknown { // a verdict counts alternatives that a choice leaves out
+			texts = append(texts, alternative.Command)
+		}
 	}
 	for _, text := range slices.Compact(slices.Sorted(slices.Values(texts))) {
 		i := strings.Index(text, "kubectl pace plan ")
@@ -102,7 +104,7 @@ func TestRepositoriesThatOnceGotAWrongAnswer(t *testing.T) {
 	}{
 		{name: "rollout/override-order", code: short, pulls: 150},
 		{name: "rollout/dropped-field", code: short, pulls: 152},
-		{name: "rollout/cluster-facts", code: short, pulls: 132}, // measured with `helm template --api-versions`; some pods share a node
+		{name: "rollout/cluster-facts", flags: "-f DIR --assume AutoscalerMaximum=low", code: short, pulls: 132}, // measured with `helm template --api-versions`; some pods share a node
 		{name: "rollout/encrypted-values", code: unknown, pulls: 4, codes: "UnknownValues"},
 		{name: "rollout/shared-link", flags: "-f DIR --choose DIR/envs/prod", more: []string{"envs/prod/agent.yaml", "-> ../staging/agent.yaml"}, code: short, pulls: 153},
 		{name: "rollout/absent-content", code: unknown, pulls: 2, codes: "UnreadFiles", says: "submodule"},
@@ -144,7 +146,7 @@ func TestRepositoriesThatOnceGotAWrongAnswer(t *testing.T) {
 		{name: "scale-up/unused-base", flags: "-f DIR --choose DIR/overlays/prod", code: ok, pulls: 8},
 		{name: "scale-up/patched-remote", code: short, pulls: 160, codes: "RemoteSources"},
 		{name: "scale-up/other-cluster", flags: "-f DIR --choose DIR/clusters/prod", code: ok, pulls: 8},
-		{name: "scale-up/no-daemonset", code: unknown, codes: "Alternatives", says: "OtherDaemonSets"},
+		{name: "scale-up/no-daemonset", code: short, pulls: 160, says: "none of the input's 2 alternatives"},
 		{name: "scale-up/no-daemonset", flags: "-f DIR --choose DIR/overlays/staging", code: short, pulls: 160},
 		{name: "scale-up/secrets", code: ok, pulls: 8},
 		{name: "scale-up/podless-kind", code: ok, pulls: 8},

@@ -130,7 +130,7 @@ func TestEveryAnswerSaysWhatItDoesNotKnow(t *testing.T) {
 		"a published limit":   {daemonSetOf("cni", "public.ecr.aws/acme/cni:1"), ExitHold, []string{"published rate limit", "public-service-quotas.html"}},
 		"a vague limit":       {daemonSetOf("cni", "quay.io/acme/cni:1"), ExitOK, []string{"No rate limit is assumed", "quay.io"}},
 		"a CronJob of Friday": {`{apiVersion: batch/v1, kind: CronJob, metadata: {name: report}, spec: {schedule: "0 6 * * FRI",
-			jobTemplate: {spec: {template: {spec: {containers: [{name: main, image: "acme/report:1"}]}}}}}}`, ExitOK, []string{"never due", "(report)"}},
+			jobTemplate: {spec: {template: {spec: {containers: [{name: main, image: "acme/report:1"}]}}}}}}`, ExitOK, []string{"runs 1 scheduled Job"}},
 		"a mirror": {daemonSetOf("logs", "acme/logs:1") + daemonSetOf("metrics", "acme/metrics:1"), ExitHold, []string{"unlimited bandwidth", "anonymous"}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -162,11 +162,11 @@ func TestEveryAnswerSaysWhatItDoesNotKnow(t *testing.T) {
 func TestTheMarginInNodesIsTrueWhenTried(t *testing.T) {
 	t.Parallel()
 	for flags, want := range map[string]string{ // want is empty if only the simulation knows the size
-		"-f agents.yaml --nodes 40 --grow-to 50":          "--grow-to 90",  // 50 new nodes take 100 pulls
-		"-f agents.yaml --nodes 40 --grow-to 400 --login": "--grow-to 140", // 100 take 200
-		"-f agents.yaml --nodes 20 --replace-nodes":       "--nodes 50",
-		"-f docs/samples/shop --nodes 40 --grow-to 100":   "",
-		"-f docs/samples/shop --nodes 10 --roll-out":      "",
+		"-f agents.yaml --nodes 40 --grow-to 50":                                                                   "--grow-to 90",  // 50 new nodes take 100 pulls
+		"-f agents.yaml --nodes 40 --grow-to 400 --login":                                                          "--grow-to 140", // 100 take 200
+		"-f agents.yaml --nodes 20 --replace-nodes":                                                                "--nodes 50",
+		"-f docs/samples/shop --nodes 40 --grow-to 100 --assume AutoscalerMaximum=high":                            "",
+		"-f docs/samples/shop --nodes 10 --roll-out --assume AutoscalerMaximum=low --assume RenewedContainers=low": "",
 	} {
 		t.Run(flags, func(t *testing.T) {
 			t.Parallel()

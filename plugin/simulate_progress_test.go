@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/pullpace/pace/plugin/internal/bounds"
 	"github.com/pullpace/pace/plugin/internal/cli"
 	"github.com/pullpace/pace/plugin/internal/importer"
 	"github.com/pullpace/pace/plugin/internal/simulation"
@@ -19,7 +20,7 @@ import (
 func interruptedPlan(t *testing.T, h *harness, format cli.Output) error {
 	t.Helper()
 	h.env.Out = &h.out
-	o := &planOptions{Importer: importer.New(cli.NewSession(h.env)), out: format}
+	o := &planOptions{Importer: importer.New(cli.NewSession(h.env)), out: format, shown: &bounds.Reading{Source: &importer.Source{}}}
 	sc, err := scenario.Decode([]byte(`{apiVersion: pullpace.dev/v1alpha1, kind: Scenario, metadata: {name: agents}, spec: {
 		nodePools: [{name: p, nodes: 1, daemonSets: [agent]}], timeline: [{at: 0s, addNodes: {pool: p, count: 150}}]}}`))
 	if err != nil {

@@ -95,9 +95,13 @@ const (
 	longestCommand = 1000
 )
 
-// draftAssumptions returns the assumptions, the weightiest first.
+// draftAssumptions returns the assumptions, the weightiest first. What is not counted keeps the order in which to resolve it.
 func (s *capture) draftAssumptions() (assumptions []draft.Assumption) {
-	for _, a := range scenario.ByWeight(s.assumptions) {
+	all := scenario.ByWeight(s.assumptions)
+	missing := len(view.Where(all, func(a scenario.Assumption) bool { return a.Weight == scenario.NotCounted }))
+	byStake := report.ByStake()
+	slices.SortStableFunc(all[missing:], func(a, b scenario.Assumption) int { return byStake(a.Code, b.Code) })
+	for _, a := range scenario.ByWeight(all) {
 		drafted := draft.Assumption{Code: a.Code, Weight: a.Weight, Message: a.Message, Action: a.Action}
 		most := mostObjects
 		if a.Weight == scenario.NotCounted {

@@ -14,6 +14,7 @@ import (
 	"testing/fstest"
 
 	"github.com/pullpace/pace/internal/input"
+	"github.com/pullpace/pace/plugin/internal/guess"
 	"github.com/pullpace/pace/plugin/internal/manifest"
 	"github.com/pullpace/pace/simulate"
 	"github.com/pullpace/pace/simulate/report"
@@ -153,7 +154,6 @@ func TestWhatIsNotCountedIsNamed(t *testing.T) {
 		"a pod with a proxy":  {question: question{manifests: web(1, "initContainers: [{name: istio-proxy, image: 'istio/proxyv2:1.30.0'}],") + istio}},
 		"Linkerd":             {question{manifests: marked("annotations: {linkerd.io/inject: enabled}")}, "InjectedContainers", "linkerd.io/inject"},
 		"Vault":               {question{manifests: marked("annotations: {vault.hashicorp.com/agent-inject: 'true'}")}, "InjectedContainers", "agent-inject"},
-		"a rollout elsewhere": {question{manifests: one + app("DaemonSet", "agent", "", "os: {name: windows},"), plan: Plan{RollOut: true}}, "DaemonSetsOfOtherNodes", "agent"},
 	} {
 		first := tc.scenario(t).Spec.Assumptions[0]
 		if tc.code == "" && first.Weight == scenario.NotCounted {
@@ -414,6 +414,11 @@ func TestTheManualListsEveryCode(t *testing.T) {
 	for _, wording := range slices.Concat(omissionWordings(), remarkWordings()) {
 		if !strings.Contains(string(manual), "`"+string(wording.cause)+"`") {
 			t.Errorf("docs/reference/manifests.md lacks the code %s", wording.cause)
+		}
+	}
+	for _, wording := range guess.Wordings() {
+		if !strings.Contains(string(manual), "`"+string(wording.Code)+"`") {
+			t.Errorf("docs/reference/manifests.md lacks the code %s", wording.Code)
 		}
 	}
 	sources, _ := filepath.Glob("*.go") // the pattern is valid

@@ -64,7 +64,9 @@ func PlanPage(w io.Writer, plan Plan, st Style) error {
 	if len(plan.LostImages) > 0 {
 		p.commandField("save a copy", "%s", st.auditCommand(plan.LostImages))
 	}
-	p.alternatives(plan.Alternatives)
+	if st.Wide || !plan.Result.NeedsNoChoice() {
+		p.alternatives(plan.Alternatives)
+	}
 	p.settlements(plan.Readings)
 	if plan.AcceptCommand != "" {
 		p.field("or accept", "To get a verdict on the counted part alone, run:")

@@ -38,7 +38,7 @@ type Plan struct {
 	Declaration *Declaration `json:"declaration,omitempty"`
 	// Kubelets says in sentences where the kubelets' own limits reject or queue pulls, and what to do. It is absent if they do not.
 	Kubelets []string `json:"kubelets,omitempty"`
-	// Alternatives lists what the input can deploy, if the verdict needs a choice among them.
+	// Alternatives lists what the input can deploy, if you have not chosen among them.
 	Alternatives []Alternative `json:"alternatives,omitempty"`
 	// AcceptCommand is a shell command that gives a verdict without the pods that fit on no node. It is absent unless only these
 	// are not counted, because any other omission may hide pulls.

@@ -86,6 +86,11 @@ func (r *Readings) Disagree() bool {
 	return r != nil && r.Low.Result != DoNotHold && r.High.Result == DoNotHold
 }
 
+// NeedsNoChoice reports whether every alternative of the input has the same verdict.
+func (r Result) NeedsNoChoice() bool {
+	return r.Readings != nil && r.Readings.Alternatives > 0 && !r.finds(CannotTell)
+}
+
 // Flags says which flags settle the guess.
 func (g Guess) Flags() string {
 	var texts []string

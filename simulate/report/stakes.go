@@ -17,6 +17,8 @@ type stake struct {
 	occasion Occasion
 	// isAboutTime says that it changes how long a download takes.
 	isAboutTime bool
+	// hasReadings says that `plan` judges both of its readings, unless the user has settled it.
+	hasReadings bool
 }
 
 // stakes has the codes of imported scenarios, first those that change most.
@@ -25,6 +27,11 @@ func stakes() []stake {
 		{code: "Event", mayHurt: true, mayHelp: true},
 		{code: "RepositoryMirror", mayHurt: true, mayHelp: true},
 		{code: "RepositoryLogin", mayHurt: true, mayHelp: true},
+		{code: "NodeSelectors", hasReadings: true},
+		{code: "OtherOverlays", hasReadings: true},
+		{code: "AutoscalerMaximum", hasReadings: true},
+		{code: "RenewedContainers", hasReadings: true},
+		{code: "Hooks", hasReadings: true},
 		{code: "NoDaemonSets", mayHurt: true},
 		{code: "KnownRateLimits", mayHurt: true},
 		{code: "InvalidPaceObjects", mayHurt: true, mayHelp: true},
@@ -37,6 +44,7 @@ func stakes() []stake {
 		{code: "Growth", mayHelp: true, occasion: ByNewReplica},
 		{code: "BatchWork", mayHelp: true, occasion: ByJob},
 		{code: "CronJobTimes", mayHelp: true, occasion: ByJob},
+		{code: "CronJobDays", mayHelp: true, occasion: ByJob},
 		{code: "Rollout", mayHelp: true, occasion: ByRollout},
 		{code: "Replacement", mayHelp: true},
 		{code: "EgressIP", mayHelp: true},
@@ -64,11 +72,10 @@ func stakes() []stake {
 		all = append(all, stake{code: code, isAboutTime: true})
 	}
 	for _, code := range []string{
-		// The verdict repeats these, or has been found with both readings.
+		// The verdict repeats these.
 		AcceptedOmissions, AcceptedAssumptions, ChosenAlternatives, UnreachedFiles,
-		"AutoscalerMaximum", "Hooks", "NodeSelectors", "OtherOverlays", "RenewedContainers",
 		// These change when pods start, or the run with Pace.
-		"CapacitySettings", "JobSettings", "StartupSettings", "OtherSettings", "OtherKinds", "UnsupportedRules", "CronJobDays", "Startup",
+		"CapacitySettings", "JobSettings", "StartupSettings", "OtherSettings", "OtherKinds", "UnsupportedRules", "Startup",
 		"Outage", "NodeAutoscaler", "NodeCapacity", "NeverPullsFirst", "NamedOperator", "PacePolicy", "WorstSeed",
 	} {
 		all = append(all, stake{code: code})
@@ -77,14 +84,19 @@ func stakes() []stake {
 }
 
 // mayChange reports whether the truth behind an assumption could change a verdict.
-func (s stake) mayChange(v *Verdict) bool {
+func (s stake) mayChange(r Result) bool {
+	v := r.Verdict
 	switch {
+	case v == nil:
+		return true
+	case s.hasReadings:
+		return r.Readings == nil
 	case s.isAboutTime: // an image may well be ten times as large as assumed
 		return !v.Run.Troubled() && 10*v.Run.waitForDownloads() >= progressDeadline
 	case v.Run.Holds():
 		return s.mayHurt
 	case len(v.Quotas) == 0 || !v.Quotas[0].isExceeded() || len(v.Outages) > 0: // a higher quota would not help
-		return s.mayHelp && s.mayHurt && s.occasion == "" && slices.Contains([]string{"Event", "RepositoryMirror", "DefaultValues"}, s.code)
+		return slices.Contains([]string{"Event", "RepositoryMirror", "DefaultValues"}, s.code)
 	case s.occasion == "":
 		return s.mayHelp
 	}
@@ -98,16 +110,27 @@ func (s stake) mayChange(v *Verdict) bool {
 	return q.Needed-spared <= q.Allowed
 }
 
+// rankOf returns the place of a code among the stakes. It is -1 for an unknown code, which may change anything.
+func rankOf(known []stake, code string) int {
+	return slices.IndexFunc(known, func(s stake) bool { return s.code == code })
+}
+
+// ByStake returns a function that compares the codes of two assumptions, to sort those first that could change a verdict most.
+func ByStake() func(a, b string) int {
+	known := stakes()
+	return func(a, b string) int { return cmp.Compare(rankOf(known, a), rankOf(known, b)) }
+}
+
 // Guesses divides what the scenario leaves out or assumes into at most a number of entries to show first, and the rest. Only those that
-// could change the verdict are shown first. Both lists begin with what could change most. An unknown code may change anything.
+// could change the verdict are shown first. Both lists begin with what could change most.
 func (r Result) Guesses(count int) (first, rest []Assumption) {
 	known := stakes()
-	rank := func(a Assumption) int { return slices.IndexFunc(known, func(s stake) bool { return s.code == a.Code }) }
+	byStake := ByStake()
 	all := slices.DeleteFunc(slices.Clone(r.Assumptions), func(a Assumption) bool { return a.Weight == NotCounted || a.Remedy != "" })
-	slices.SortStableFunc(all, func(a, b Assumption) int { return cmp.Compare(rank(a), rank(b)) })
+	slices.SortStableFunc(all, func(a, b Assumption) int { return byStake(a.Code, b.Code) })
 	var idle []Assumption
 	for _, a := range all {
-		if i := rank(a); i < 0 || r.Verdict == nil || known[i].mayChange(r.Verdict) {
+		if i := rankOf(known, a.Code); i < 0 || known[i].mayChange(r) {
 			first = append(first, a)
 		} else {
 			idle = append(idle, a)

@@ -62,9 +62,7 @@ func (o *Importer) Answer(source *Source, result report.Result) report.Plan {
 			}
 		}
 	}
-	if source.Choice == "" && (result.Verdict == nil || result.Verdict.Result != report.Hold || result.HasAccepted()) {
-		plan.Alternatives = view.Each(o.Manifests.repository.choices.Alternatives, o.choiceOf)
-	}
+	plan.Alternatives = view.Each(o.Manifests.repository.choices.Alternatives, o.choiceOf)
 	if result.Verdict == nil || result.Verdict.Result != report.CannotTell {
 		return plan
 	}
