@@ -26,7 +26,11 @@ func (f foreign) advice() string {
 	return f.what + ". Run: " + f.command
 }
 
-var helmField = regexp.MustCompile(`^helm$`)
+var (
+	helmField = regexp.MustCompile(`^helm$`)
+	// addOnFields matches the fields with which the settings of a cluster or a node start pods.
+	addOnFields = regexp.MustCompile(`(?i)^(add-?ons|charts|staticPodURL)$`)
+)
 
 // asForeign recognizes a document that looks like an object, but is the input or the output of a tool and is never applied to a
 // cluster. It returns nil for any other document.
@@ -44,6 +48,8 @@ func (r *Reader) asForeign(o *object, n *yaml.Node, u *unstructured.Unstructured
 	}
 	// The images and counts in these files are those of machines and builds.
 	switch {
+	case RoleOf(u).isConfig() && setsKey(u.Object, addOnFields):
+		return &foreign{source: o, what: "installs add-ons or static pods that are not in the files", describesPods: true}
 	case RoleOf(u) == ClusterConfig:
 		return &foreign{source: o, what: "describes a cluster, not a workload"}
 	case group == "skaffold":

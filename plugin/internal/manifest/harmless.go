@@ -31,7 +31,17 @@ func (r *Reader) dismissIfHarmless(o *object, n *yaml.Node, u *unstructured.Unst
 	case r.types.of(u) != nil && !bearsOnCount(kind):
 		o.at.entry.dismiss("starts no pods, and is not simulated")
 		r.Remark(UnsimulatedKind, kind)
+	case role == Unknown && isConfigFile(u):
+		o.at.entry.dismiss("has no name, so it is the configuration of a program and not an object")
 	}
+}
+
+// isConfigFile reports whether a document only borrows the format of Kubernetes. No API server accepts an object without metadata,
+// so no operator reads the document. An installer may, if the document names something to install.
+func isConfigFile(u *unstructured.Unstructured) bool {
+	_, hasMetadata := u.Object["metadata"]
+	_, isEncrypted := u.Object["sops"]
+	return !hasMetadata && !isEncrypted && u.GetAPIVersion() != "" && !setsKey(u.Object, addOnFields) && !setsKey(u.Object, contentFields)
 }
 
 var (
@@ -39,6 +49,9 @@ var (
 	changesPods = regexp.MustCompile(`^(mutat|generat)`)
 	// installerFields matches the fields that tell a tool what to install.
 	installerFields = regexp.MustCompile(`(?i)^(apiVersion|helm.*|charts?|releases|kustomize|manifests)$|image`)
+	// contentFields matches the fields that describe pods, or that point to further manifests.
+	contentFields = regexp.MustCompile(`(?i)^(helm.*|chart|releases|kustomize|resources|components|patches.*|metadata|containers|replicas|url|git|repo.*)$|` +
+		`(manifest|image|package)s?$|^image(name|repo|ref)|staticPods`)
 	// podSpecFields matches the fields that little else but a workload or the values of a chart has.
 	podSpecFields = regexp.MustCompile(`^(apiVersion|containers|replicas|replicaCount)$`)
 	// valuesFile matches the files that usually have the values of a chart.
@@ -123,6 +136,18 @@ func hasKey(n *yaml.Node, key *regexp.Regexp) bool {
 	for i, child := range n.Content {
 		if n.Kind == yaml.MappingNode && i%2 == 0 && key.MatchString(child.Value) || hasKey(child, key) {
 			return true
+		}
+	}
+	return false
+}
+
+// setsKey is hasKey for decoded fields. It ignores a key with an empty value, as in a file that lists all defaults.
+func setsKey(value any, key *regexp.Regexp) bool {
+	for _, fields := range mapsIn(value) {
+		for name, inner := range fields {
+			if key.MatchString(name) && !isEmpty(inner) || setsKey(inner, key) {
+				return true
+			}
 		}
 	}
 	return false

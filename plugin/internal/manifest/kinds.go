@@ -31,6 +31,8 @@ const (
 	Installer
 	// ClusterConfig kinds are the input of a tool that creates clusters, and are never applied to one.
 	ClusterConfig
+	// ToolConfig kinds configure a component of a node or of the control plane, or a tool that runs outside of the cluster.
+	ToolConfig
 	// SecretGenerator kinds are plugins of kustomize that only make Secrets.
 	SecretGenerator
 	// Decrypter kinds are plugins of kustomize that make Secrets, and decrypt the manifests in their field "files".
@@ -54,7 +56,7 @@ var roles = byName(map[Role]string{
 		BitwardenSecret.k8s.bitwarden.com RBACDefinition.rbacmanager.reactiveops.io ClusterSPIFFEID.spire.spiffe.io
 
 		image.toolkit.fluxcd.io notification.toolkit.fluxcd.io source.toolkit.fluxcd.io source.extensions.fluxcd.io
-		AppProject.argoproj.io ImageUpdater.argocd-image-updater.argoproj.io backstage.io
+		AppProject.argoproj.io ImageUpdater.argocd-image-updater.argoproj.io
 
 		externaldns.k8s.io networking.istio.io security.istio.io telemetry.istio.io linkerd.io policy.linkerd.io
 		traefik.io traefik.containo.us configuration.konghq.com k8s.nginx.org appprotect.f5.com cilium.io crd.projectcalico.org
@@ -97,7 +99,7 @@ var roles = byName(map[Role]string{
 		User.rabbitmq.com Vhost.rabbitmq.com Database.postgresql.cnpg.io Backup.postgresql.cnpg.io
 		ScheduledBackup.postgresql.cnpg.io Database.k8s.mariadb.com Grant.k8s.mariadb.com User.k8s.mariadb.com
 		KafkaAccess.access.strimzi.io ObjectBucketClaim.objectbucket.io BackupStorageLocation.velero.io VolumeSnapshotLocation.velero.io
-		NodePool.karpenter.sh`,
+		NodePool.karpenter.sh ContainerRuntimeConfig.machineconfiguration.openshift.io KubeletConfig.machineconfiguration.openshift.io`,
 
 	Settings: `
 		ConfigMap CustomResourceDefinition Namespace StorageClass apiextensions.k8s.io GatewayClass.gateway.networking.k8s.io
@@ -125,7 +127,7 @@ var roles = byName(map[Role]string{
 		container.gcp.crossplane.io gkehub.gcp.upbound.io gkehub.gcp.m.upbound.io container.cnrm.cloud.google.com
 		gkehub.cnrm.cloud.google.com core.cnrm.cloud.google.com customize.core.cnrm.cloud.google.com
 		ArgoCD.argoproj.io CiliumConfig.cilium.io MetalLB.metallb.io NginxIngressController.k8s.nginx.org
-		Kueue.kueue.x-k8s.io Workload.kueue.x-k8s.io`,
+		Kueue.kueue.x-k8s.io Workload.kueue.x-k8s.io kustomize.config.k8s.io`,
 
 	Policy: `kyverno.io policies.kyverno.io`,
 
@@ -144,6 +146,10 @@ var roles = byName(map[Role]string{
 		ResourceSet.fluxcd.controlplane.io RootSync.configsync.gke.io Subscription.operators.coreos.com`,
 
 	ClusterConfig: `kind.x-k8s.io k3d.io ctlptl.dev eksctl.io kubeadm.k8s.io kops.k8s.io k0sctl.k0sproject.io`,
+
+	ToolConfig: `
+		Config *.config.k8s.io audit.k8s.io node.eks.aws backstage.io *.backstage.io
+		cli.kyverno.io chainsaw.kyverno.io kuttl.dev test.gatekeeper.sh`,
 
 	SecretGenerator: `SopsSecretGenerator.goabout.com SopsSecretGenerator.kustomize.freightdog.com`,
 	Decrypter:       `ksops.viaduct.ai ksops-exec.viaduct.ai`,
@@ -185,6 +191,9 @@ func roleOf(kind schema.GroupKind) Role {
 	}
 	return Unknown
 }
+
+// isConfig reports whether the objects of a role are never applied to a cluster, whatever pods they describe.
+func (r Role) isConfig() bool { return r == ClusterConfig || r == ToolConfig }
 
 // isBuiltInGroup reports whether a group has a name that no custom resource may have.
 func isBuiltInGroup(group string) bool { return !strings.Contains(group, ".") }

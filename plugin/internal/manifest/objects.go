@@ -96,6 +96,12 @@ func (r *Reader) addObject(at place, n *yaml.Node, u *unstructured.Unstructured)
 		r.foreign = append(r.foreign, *f)
 		return
 	}
+	if RoleOf(u) == ToolConfig { // a kubeconfig has credentials, and a test has pods that only a test cluster gets
+		o.skipped = true
+		at.entry.dismiss("configures a node or another tool")
+		r.keep(o, 0)
+		return
+	}
 	if !r.options.Partial || !at.Found { // within a repository, labels get copied
 		r.rendered[RenderedFrom(u)] = true
 	}

@@ -90,7 +90,7 @@ func Images(u *unstructured.Unstructured) (images []string, hasPods bool) {
 	if kind := u.GetKind(); kind == "" || kind == "Secret" || kind == "CustomResourceDefinition" || countMappings(u.Object) > maxMappings {
 		return nil, false
 	}
-	if group := u.GroupVersionKind().Group; group == "skaffold" || group == v1alpha1.Group || RoleOf(u) == ClusterConfig {
+	if group := u.GroupVersionKind().Group; group == "skaffold" || group == v1alpha1.Group || RoleOf(u).isConfig() {
 		return nil, false
 	}
 	workloads, err := parseWorkloads(u, nil, func(OwnerKey) (int64, []string) { return 0, nil })
