@@ -13,6 +13,9 @@ const AlreadyRendered = "is rendered elsewhere in the input, and counted there"
 // Release names the objects that a HelmRelease, an Application of Argo CD or a Kustomization of Flux stands for.
 type Release struct{ tool, name string }
 
+// HelmRelease returns the release that Helm has installed under a name.
+func HelmRelease(name string) Release { return Release{tool: "helm", name: name} }
+
 // RenderedFrom returns the release that an object was rendered from, by the marks of Helm, Argo CD and Flux. It is zero without
 // any. An Application that manages itself has its own mark, which shows nothing.
 func RenderedFrom(u *unstructured.Unstructured) Release {
@@ -33,7 +36,7 @@ func markOf(u *unstructured.Unstructured) Release {
 	}
 	// Manifests that were written by hand have the label of an instance too, but not these.
 	if labels["helm.sh/chart"] != nil || labels["app.kubernetes.io/managed-by"] == "Helm" || labels["heritage"] == "Helm" {
-		return Release{tool: "helm", name: cmp.Or(textIn(labels, "app.kubernetes.io/instance"), textIn(labels, "release"))}
+		return HelmRelease(cmp.Or(textIn(labels, "app.kubernetes.io/instance"), textIn(labels, "release")))
 	}
 	return Release{}
 }
@@ -43,7 +46,7 @@ func ReleaseOf(u *unstructured.Unstructured) Release {
 	switch name := u.GetName(); {
 	case name == "":
 	case u.GetKind() == "HelmRelease", u.GetKind() == "HelmChart":
-		return Release{tool: "helm", name: name}
+		return HelmRelease(name)
 	case u.GetKind() == "Application":
 		return Release{tool: "argocd", name: name}
 	case u.GetKind() == "Kustomization" && strings.HasPrefix(u.GetAPIVersion(), "kustomize.toolkit.fluxcd.io/"):

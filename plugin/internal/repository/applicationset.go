@@ -50,7 +50,20 @@ type generation struct {
 	*rendering
 	at site
 	templating
+	cluster   parameters        // of the generator "clusters"
 	elsewhere *manifest.Outcome // set if a generator reads another repository
+}
+
+func (g *rendering) newGeneration(at site, spec applicationSet, cluster string) *generation {
+	return &generation{rendering: g, at: at, templating: templating{isGo: spec.GoTemplate, trace: newTrace()}, cluster: g.parametersOf(cluster)}
+}
+
+// ungenerated is the outcome of a set whose Applications are unknown.
+func ungenerated(err error) manifest.Outcome {
+	if errors.Is(err, errUnknownCluster) {
+		return notCounted(manifest.UnknownValues, "cannot be rendered: "+brief(err))
+	}
+	return notCounted(manifest.Unrendered, "cannot be rendered: "+brief(err))
 }
 
 func (g *rendering) followApplicationSet(d *deployer) manifest.Outcome {
@@ -58,18 +71,26 @@ func (g *rendering) followApplicationSet(d *deployer) manifest.Outcome {
 	if err := applySpec(d, d.object, &spec); err != nil {
 		return *invalid(err)
 	}
-	run := &generation{rendering: g, at: d.at, templating: templating{isGo: spec.GoTemplate}}
+	run := g.newGeneration(d.at, spec, everyCluster)
 	text, err := run.applications(spec)
+	rendered := manifest.Outcome{List: manifest.Counted, Reason: "is rendered, and its Applications have their own entries"}
 	switch {
-	case err == nil:
+	case err == nil && len(run.trace.comparisons) == 0:
 		g.addProduct(d.at, &product{text: text}, manifest.Origin{Found: true, Namespace: d.namespace}, "")
-		return manifest.Outcome{List: manifest.Counted, Reason: "is rendered, and its Applications have their own entries"}
+		return rendered
 	case g.hasApplicationsOf(d, spec):
 		return noPull(manifest.AlreadyRendered)
+	case err == nil:
+		g.clusterSets = append(g.clusterSets, clusterSet{at: d.at, namespace: d.namespace, spec: spec, generated: map[string]bool{}})
+		g.comparedClusters[otherClusters] = true
+		for _, c := range run.trace.comparisons {
+			g.comparedClusters[g.destination(withoutUser(c.literal))] = true
+		}
+		return rendered
 	case run.elsewhere != nil:
 		return *run.elsewhere
 	}
-	outcome := notCounted(manifest.Unrendered, "cannot be rendered: "+brief(err))
+	outcome := ungenerated(err)
 	if !manifest.IsManifest(d.at.file) || manifest.IsKustomization(filepath.Base(d.at.file)) || filepath.Base(d.at.file) == chartFile {
 		return outcome
 	}
@@ -135,8 +156,8 @@ func (run *generation) generate(entry map[string]json.RawMessage) (all []paramet
 	switch kinds[0] {
 	case "list":
 		all = spec.Elements
-	case "clusters": // whichever cluster is asked about gets these
-		all = []parameters{{"name": everyCluster, "nameNormalized": everyCluster, "server": everyCluster}}
+	case "clusters":
+		all = []parameters{run.cluster}
 	case "git":
 		all, err = run.fromGit(spec)
 	case "matrix":
@@ -162,7 +183,11 @@ func (run *generation) matrix(pair []map[string]json.RawMessage) (all []paramete
 		return nil, err
 	}
 	for _, first := range firsts {
-		second, err := run.fillGenerator(pair[1], first)
+		known := first
+		if pair[1]["clusters"] != nil { // its values may test the cluster, and would otherwise take the name for empty
+			known = merged(run.cluster, first)
+		}
+		second, err := run.fillGenerator(pair[1], known)
 		if err != nil {
 			return nil, err
 		}
@@ -185,6 +210,9 @@ func (run *generation) fromGit(spec generator) (all []parameters, err error) {
 	patterns, wantsFiles := slices.Concat(spec.Directories, spec.Files), len(spec.Directories) == 0
 	found := map[string]string{} // by their paths in the repository
 	for _, p := range patterns {
+		if namesCluster(p.Path + " " + spec.Revision) {
+			return nil, fmt.Errorf("the path of its generator git %w", errUnknownCluster)
+		}
 		if p.Exclude {
 			continue
 		}

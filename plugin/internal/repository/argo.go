@@ -20,8 +20,6 @@ const (
 	// These are Argo CD's names for the cluster that it runs in.
 	ownCluster = "in-cluster"
 	ownServer  = "https://kubernetes.default.svc"
-	// everyCluster is the destination of an Application that is generated for each cluster.
-	everyCluster = "every-cluster"
 )
 
 // application has the fields of an Application's spec that decide what it deploys.
@@ -42,6 +40,14 @@ type application struct {
 	} `json:"syncPolicy"`
 }
 
+// deployedSources leaves out the sources that only have the values for another.
+func (app application) deployedSources() []argoSource {
+	if one := cmp.Or(app.Source, app.SourceHydrator.DrySource); len(app.Sources) == 0 && one != nil {
+		return []argoSource{*one}
+	}
+	return slices.DeleteFunc(slices.Clone(app.Sources), func(s argoSource) bool { return s.Path == "" && s.Chart == "" && s.Ref != "" })
+}
+
 type argoSource struct {
 	RepoURL        string        `json:"repoURL"`
 	TargetRevision any           `json:"targetRevision"` // YAML reads 1.2 as a number
@@ -52,6 +58,10 @@ type argoSource struct {
 	Helm           argoHelm      `json:"helm"`
 	Kustomize      argoKustomize `json:"kustomize"`
 	Directory      argoDirectory `json:"directory"`
+}
+
+func (s argoSource) isRemoteChart() bool {
+	return s.Chart != "" || strings.HasPrefix(s.RepoURL, "oci://")
 }
 
 func (s argoSource) at(path string) gitPath {
@@ -93,30 +103,27 @@ func (g *rendering) followApplication(ctx context.Context, d *deployer) *manifes
 	if err := applySpec(d, d.object, &spec); err != nil {
 		return invalid(err)
 	}
-	switch cluster := cmp.Or(spec.Destination.Name, withoutUser(spec.Destination.Server)); strings.TrimSuffix(strings.TrimSuffix(cluster, "/"), ":443") {
-	case ownCluster, ownServer, ownServer + ".cluster.local":
-		d.at.cluster = ownCluster
-	case everyCluster, "":
-		d.at.cluster = ""
-	default:
-		d.at.cluster = cluster
-	}
-	if one := cmp.Or(spec.Source, spec.SourceHydrator.DrySource); len(spec.Sources) == 0 && one != nil {
-		spec.Sources = []argoSource{*one}
-	}
+	destination := cmp.Or(spec.Destination.Name, withoutUser(spec.Destination.Server))
+	d.at.cluster = g.destination(destination)
 	if metadata := spec.SyncPolicy.ManagedNamespaceMetadata; metadata != nil { // its labels may inject sidecars
 		namespace := map[string]any{"apiVersion": "v1", "kind": "Namespace", "metadata": merged(metadata, map[string]any{"name": spec.Destination.Namespace})}
 		text, _ := json.Marshal(namespace) // cannot fail: it was JSON
 		g.addProduct(d.at, &product{text: text}, manifest.Origin{Found: true}, "")
 	}
 	var failure *manifest.Outcome
-	if len(spec.Sources) == 0 {
+	sources, before := spec.deployedSources(), len(g.outputs)
+	if len(sources) == 0 {
 		failure = new(notCounted(manifest.Unrendered, "has no source"))
 	}
-	for _, s := range spec.Sources {
-		if s.Path != "" || s.Chart != "" || s.Ref == "" { // otherwise it only has the values for another source
+	for _, s := range sources {
+		if namesCluster(s.Path + " " + s.RepoURL) {
+			failure = cmp.Or(failure, new(notCounted(manifest.UnknownValues, "has a source whose path "+errUnknownCluster.Error())))
+		} else {
 			failure = cmp.Or(failure, g.addSource(ctx, d, spec, s))
 		}
+	}
+	if isRepeated(d.GetName(), destination) && slices.ContainsFunc(g.outputs[before:], (*output).hasPods) {
+		d.unapplied = append(d.unapplied, "its copies for further clusters, which have the same destination")
 	}
 	if failure != nil && failure.Command == "" {
 		return new(g.renderedBy(shell.Command("argocd app manifests %s", d.GetName()), "", *failure))
@@ -129,8 +136,10 @@ func (g *rendering) addSource(ctx context.Context, d *deployer, app application,
 	at, dir := d.at, ""
 	origin := manifest.Origin{Found: true, Namespace: app.Destination.Namespace, Scope: at.name}
 	s = buildEnvironmentOf(d, app, s).apply(s)
-	isRemoteChart := s.Chart != "" || strings.HasPrefix(s.RepoURL, "oci://")
-	if !isRemoteChart {
+	if s.selectsByCluster() {
+		d.unapplied = append(d.unapplied, "a file, a revision or a patch that "+errUnknownCluster.Error())
+	}
+	if !s.isRemoteChart() {
 		var failure *manifest.Outcome
 		if dir, at.source, failure = g.locate(at, s.at(s.Path)); failure != nil {
 			return failure
@@ -149,7 +158,7 @@ func (g *rendering) addSource(ctx context.Context, d *deployer, app application,
 	case s.Plugin != nil:
 		g.useAll(at, dir)
 		return new(notCounted(manifest.Unrendered, "uses a plugin of Argo CD, which Pace does not run"))
-	case isRemoteChart || g.has(dir, chartFile) && (asksForHelm || g.kustomizationIn(dir) == ""):
+	case s.isRemoteChart() || g.has(dir, chartFile) && (asksForHelm || g.kustomizationIn(dir) == ""):
 		rel, failure := g.argoRelease(d, at, app, s, dir)
 		return cmp.Or(g.addProduct(at, g.chartAt(ctx, at, rel), origin, ""), failure)
 	case g.kustomizationIn(dir) != "" && s.Directory == argoDirectory{}:
@@ -187,8 +196,8 @@ func (g *rendering) argoRelease(d *deployer, at site, app application, s argoSou
 	for _, name := range s.Helm.ValueFiles {
 		l := valuesAt(dir, name)
 		ref, inside, _ := strings.Cut(name, "/")
-		// Pace does not know whether a URL, a pattern or the file of a particular cluster exists.
-		isOptional := s.Helm.IgnoreMissingValueFiles && !strings.Contains(name, "://") && !strings.Contains(name, "*") && !strings.Contains(name, everyCluster) && !hasPlaceholder(inside)
+		// Pace does not know whether a URL or a pattern exists.
+		isOptional := s.Helm.IgnoreMissingValueFiles && !strings.Contains(name, "://") && !strings.Contains(name, "*") && !hasPlaceholder(inside)
 		switch i := slices.IndexFunc(app.Sources, func(other argoSource) bool { return "$"+other.Ref == ref }); {
 		case i >= 0:
 			path, in, missing := g.locate(d.at, app.Sources[i].at(inside))

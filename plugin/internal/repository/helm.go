@@ -57,7 +57,42 @@ func (g *rendering) renderChartRoot(ctx context.Context, at site, x *root) *prod
 	} else if len(g.Values) == 0 {
 		g.remarks = append(g.remarks, manifest.Omission{Cause: manifest.DefaultValues, Subject: g.show(dir)})
 	}
-	return g.chartAt(ctx, at, rel)
+	made := g.chartAt(ctx, at, rel)
+	// A chart that renders nothing without its own values is not meant to be installed that way.
+	isEmpty := g.detail == exact && made.failure == nil && len(made.gaps) == 0 && len(g.documentsOf(made.text)) == 0
+	if isEmpty && x.values == "" && g.chartMayHavePods(at.source, dir) {
+		const why = "renders no objects, because its values switch off its workloads. Name the values that you install it with in --values"
+		return &product{used: made.used, failure: new(notCounted(manifest.UnknownValues, why))}
+	}
+	return made
+}
+
+// imageField matches the field with which a custom resource names its image.
+var imageField = regexp.MustCompile(`\bimage(Name)?:`)
+
+// chartMayHavePods reports whether any values could make a chart render a workload of its own or of a dependency.
+func (r *repository) chartMayHavePods(s *source, dir string) (may bool) {
+	for _, dir := range r.withLocalDependencies(s, dir, nil) {
+		r.walk(dir, dir, func(inside, path string, isDir bool) {
+			switch name := filepath.Base(path); {
+			case may, isDir:
+			case name == chartFile, name == "requirements.yaml":
+				may = slices.ContainsFunc(r.documents(path), hasRemoteDependency)
+			case filepath.Ext(name) == ".tgz", strings.Contains(inside, "templates/"):
+				text, err := r.ReadText(path, manifest.MaxSize)
+				may = err != nil || filepath.Ext(name) == ".tgz" || podFields.Match(text) || imageField.Match(text) || deployerKinds.Match(text)
+			}
+		})
+	}
+	return may
+}
+
+func hasRemoteDependency(chart *object) bool {
+	listed, _ := chart.Object["dependencies"].([]any)
+	return slices.ContainsFunc(listed, func(entry any) bool {
+		repository := dependencyOf(entry).Repository
+		return repository != "" && !strings.HasPrefix(repository, "file://")
+	})
 }
 
 func (r *repository) chartName(dir string) string {
@@ -114,7 +149,7 @@ func (g *rendering) runHelm(ctx context.Context, at site, rel release, made *pro
 		}
 	}
 	stdin, _ := json.Marshal(merged(nil, values)) // cannot fail: it was JSON
-	text, doubt, err := g.forAnyCluster(dir, stdin, rel.cluster, func(c capabilities) ([]byte, error) {
+	text, doubt, err := g.forAnyCluster(dir, stdin, rel.cluster, chartTaint(rel, values), func(c capabilities) ([]byte, error) {
 		return g.helm(ctx, stdin, rel.arguments(dir, c)...)
 	})
 	if i := slices.IndexFunc(made.gaps, func(missing gap) bool { return missing.outcome.Cause == manifest.Remote }); err != nil && i >= 0 {
@@ -127,6 +162,9 @@ func (g *rendering) runHelm(ctx context.Context, at site, rel release, made *pro
 	}
 	if name := unknownValueOf(rel, values); name != "" {
 		doubt = "has the value " + name + ", which is encrypted or a variable that the files do not set"
+	}
+	if keyNamesCluster(rel, values) {
+		doubt = "has a value whose name " + errUnknownCluster.Error()
 	}
 	if doubt != "" {
 		made.gaps = append(made.gaps, gap{name: "Chart/" + g.chartName(dir), outcome: notCounted(manifest.UnknownValues, doubt)})

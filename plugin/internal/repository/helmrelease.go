@@ -42,15 +42,10 @@ type fluxChart struct {
 	IgnoreMissingValuesFiles bool      `json:"ignoreMissingValuesFiles"`
 }
 
-// releaseNamed returns a deployer under the name that its rendered objects are marked with.
-func releaseNamed(d *deployer) *object {
-	var spec helmRelease
-	if d.GetKind() != "HelmRelease" || decodeSpec(d.object, &spec) != nil || spec.ReleaseName == "" {
-		return d.object
-	}
-	named := d.DeepCopy()
-	named.SetName(spec.ReleaseName)
-	return named
+// nameFor returns the name under which Flux installs the release.
+func (spec helmRelease) nameFor(d *deployer) string {
+	name := cmp.Or(spec.ReleaseName, strings.TrimPrefix(spec.TargetNamespace+"-"+d.GetName(), "-"))
+	return strings.TrimRight(name[:min(len(name), maxReleaseName)], "-.")
 }
 
 func (g *rendering) followHelmRelease(ctx context.Context, d *deployer) *manifest.Outcome {
@@ -59,8 +54,7 @@ func (g *rendering) followHelmRelease(ctx context.Context, d *deployer) *manifes
 		return invalid(err)
 	}
 	d.at.cluster = cmp.Or(spec.KubeConfig.SecretRef.Name, spec.KubeConfig.ConfigMapRef.Name, d.at.cluster)
-	rel := release{name: cmp.Or(spec.ReleaseName, strings.TrimPrefix(spec.TargetNamespace+"-"+d.GetName(), "-")), namespace: cmp.Or(spec.TargetNamespace, d.namespace)}
-	rel.name = strings.TrimRight(rel.name[:min(len(rel.name), maxReleaseName)], "-.")
+	rel := release{name: spec.nameFor(d), namespace: cmp.Or(spec.TargetNamespace, d.namespace)}
 	if failure := g.findChart(d, spec, &rel); failure != nil {
 		return failure
 	}

@@ -45,6 +45,10 @@ type rendering struct {
 	volumes   map[string]*manifest.Volume // of the products, by cluster
 	valuesOf  map[*object]string          // the ConfigMaps that only give their values to a HelmRelease, with its name
 	seen      map[string]*deployer        // by identity and spec
+
+	clusterSets      []clusterSet
+	comparedClusters map[string]bool   // that their templates name
+	standsFor        map[string]string // the cluster, by the placeholder for its name or address
 }
 
 // given is an object that the user may have rendered from a deployer under another flag.
@@ -74,6 +78,10 @@ type output struct {
 	isBuilt bool
 }
 
+func (out *output) hasPods() bool {
+	return slices.ContainsFunc(out.objects, func(u *object) bool { return startsPods(u) && !isDeployer(u) })
+}
+
 // product is what kustomize or Helm has made.
 type product struct {
 	text    []byte
@@ -99,6 +107,9 @@ type deployer struct {
 	outcome   *manifest.Outcome
 	followed  bool
 	unapplied []string // its settings that may change pods, and that the rendering lacks
+
+	outputs    []*output // of its rendering
+	isComplete bool      // the outputs are all that it deploys
 }
 
 func isDeployer(u *object) bool {
@@ -115,6 +126,7 @@ func (r *repository) render(ctx context.Context, roots []*root, level detail) *r
 		repository: r, detail: level, fetch: level == exact && r.Fetch, used: map[string]string{}, redeployed: map[string]bool{}, deployed: objectIndex{},
 		marks: map[manifest.Release][]string{}, seen: map[string]*deployer{}, valuesOf: map[*object]string{},
 		volumes: map[string]*manifest.Volume{}, agenda: agenda{waiting: map[reference][]*deployer{}},
+		comparedClusters: map[string]bool{}, standsFor: map[string]string{},
 	}
 	for _, x := range roots {
 		g.renderRoot(ctx, x)
@@ -124,6 +136,8 @@ func (r *repository) render(ctx context.Context, roots []*root, level detail) *r
 		g.renderTarget(ctx, l.at, l.target)
 	}
 	g.followAll(ctx)
+	g.generateForNamedClusters(ctx)
+	g.countCopies(ctx)
 	for _, out := range g.outputs {
 		for _, u := range out.objects {
 			if name := g.valuesOf[u]; name != "" { // its images are those of the rendered chart
@@ -161,8 +175,7 @@ func (g *rendering) renderRoot(ctx context.Context, x *root) {
 		made = g.renderChartRoot(ctx, at, x)
 	}
 	g.use(at, x.files...)
-	origin := manifest.Origin{Scope: at.name, Found: x.form != chartForm} // a chart that renders nothing lacks its values
-	if failure := g.addProduct(at, made, origin, x.files[0]); failure != nil {
+	if failure := g.addProduct(at, made, manifest.Origin{Scope: at.name, Found: true}, x.files[0]); failure != nil {
 		name := g.show(x.files[0])
 		if x.values != "" {
 			name = g.show(x.values)
@@ -283,10 +296,8 @@ func (g *rendering) queue(u *object, in *output) *manifest.Outcome {
 
 // follow renders what a deployer deploys.
 func (g *rendering) follow(ctx context.Context, d *deployer) manifest.Outcome {
-	// Labels get copied, so those under the same flag prove nothing.
-	isOtherFlag := func(flag string) bool { return flag != d.at.source.flag }
-	if release := manifest.ReleaseOf(releaseNamed(d)); slices.ContainsFunc(g.marks[release], isOtherFlag) {
-		delete(g.marks, release) // a namesake is still to be rendered
+	if g.isGiven(d) {
+		g.useChartsOf(d)
 		return noPull(manifest.AlreadyRendered)
 	}
 	var failure *manifest.Outcome
@@ -313,7 +324,7 @@ func (g *rendering) follow(ctx context.Context, d *deployer) manifest.Outcome {
 func (g *rendering) clusters() map[string]bool {
 	all := map[string]bool{}
 	for _, out := range g.outputs {
-		if out.at.cluster != "" && slices.ContainsFunc(out.objects, func(u *object) bool { return startsPods(u) && !isDeployer(u) }) {
+		if out.at.cluster != "" && out.hasPods() {
 			all[out.at.cluster] = true
 		}
 	}

@@ -92,7 +92,8 @@ func (r *repository) reportSource(s *source, g *rendering, c *choice, handed map
 		}
 	}
 	isScannedElsewhere := len(files) == 0 && slices.ContainsFunc(slices.Collect(maps.Keys(r.scanned)), func(path string) bool { return within(path, s.dir) })
-	if !hasManifests && !isScannedElsewhere {
+	hasInnerSource := slices.ContainsFunc(r.sources, func(inner *source) bool { return inner.dir != s.dir && within(inner.dir, s.dir) })
+	if !hasManifests && !isScannedElsewhere && !hasInnerSource {
 		r.reader.Enter(s.name, "", notCounted(manifest.EmptyInput, "has no manifests"))
 	}
 }

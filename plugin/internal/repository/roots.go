@@ -109,7 +109,9 @@ func (r *repository) findRoots(ctx context.Context, named []*root) []*root {
 	for _, x := range named {
 		r.scanned[x.files[0]] = &file{path: x.files[0], source: x.source}
 	}
-	for _, s := range r.sources {
+	// A directory within another keeps its own files, so that nothing around it can set them aside.
+	innerFirst := func(a, b *source) int { return len(ancestors(b.dir)) - len(ancestors(a.dir)) }
+	for _, s := range slices.SortedStableFunc(slices.Values(r.sources), innerFirst) {
 		if s.isScanned() {
 			r.scan(s, s.dir, surroundings{})
 		}

@@ -2,6 +2,7 @@ package repository
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"path"
 	"regexp"
@@ -17,6 +18,7 @@ type templating struct {
 	isGo bool
 	// partly leaves the texts as they are that need parameters of a later generator.
 	partly bool
+	trace  *trace // of how the texts test an unknown cluster
 }
 
 var (
@@ -78,7 +80,7 @@ func (t templating) fillValue(value any, p parameters) (filled any, err error) {
 	switch v := value.(type) {
 	case string:
 		text, err := t.fillText(v, p)
-		if err != nil && t.partly {
+		if err != nil && t.partly && !errors.Is(err, errUnknownCluster) {
 			return v, nil
 		}
 		return text, err
@@ -109,6 +111,9 @@ func (t templating) fillText(text string, p parameters) (string, error) {
 	case repeats.MatchString(text):
 		return "", fmt.Errorf("the loop in %.60q is not evaluated", placeholdersIn(text))
 	}
+	if err := t.traceCluster(text, p); err != nil {
+		return "", err
+	}
 	parsed, err := template.New("").Funcs(templateFunctions()).Parse(text)
 	var filled strings.Builder
 	if err == nil {
@@ -136,7 +141,7 @@ func fillPlain(text string, p parameters) (filled string, err error) {
 			return value
 		}
 		if strings.HasPrefix(name, "metadata.") {
-			err = fmt.Errorf("the files do not have the parameter %s", name)
+			err = fmt.Errorf("the parameter %s %w", name, errUnknownCluster)
 		}
 		return written
 	})
