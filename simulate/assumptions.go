@@ -72,7 +72,7 @@ func idleCronJobs(spec *scenario.Spec) []scenario.Assumption {
 		Weight:  scenario.NotCounted,
 		Message: fmt.Sprintf("%s %s never due in the simulated %s from Monday, 1 January.", counted(len(names), "CronJob"), verb, report.Lasting(spec.Horizon.Seconds())),
 		Objects: names,
-		Action:  "To count such a CronJob, give it a daily `schedule` in the scenario, and run `simulate`.",
+		Action:  "To count such a CronJob, set a longer `horizon` or an earlier `schedule` in the scenario, and run `simulate`.",
 	}}
 }
 

@@ -1,8 +1,10 @@
 package capture
 
 import (
+	"iter"
 	"slices"
 	"strings"
+	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
 	"k8s.io/utils/ptr"
@@ -114,10 +116,15 @@ func (s *capture) asCronJob(d *draft.Workload, job *batchv1.CronJob) (leftOut []
 	return leftOut
 }
 
-// isDue reports whether a schedule starts a Job in an imported run.
+// jobsOfTheDay returns when a schedule starts Jobs on the simulated day.
+func jobsOfTheDay(schedule string) iter.Seq[time.Duration] {
+	spec := scenario.Spec{Horizon: wholeDayHorizon}
+	return spec.JobTimes(&scenario.Workload{Schedule: schedule})
+}
+
+// isDue reports whether a schedule starts a Job on the simulated day.
 func isDue(schedule string) bool {
-	spec := scenario.Spec{Horizon: horizon}
-	for range spec.JobTimes(&scenario.Workload{Schedule: schedule}) {
+	for range jobsOfTheDay(schedule) {
 		return true
 	}
 	return false
@@ -130,6 +137,10 @@ func everyDay(schedule []string) string {
 		return schedule[0] + " " + schedule[1] + " * * *"
 	case slices.Equal(schedule, []string{"@weekly"}):
 		return "@daily"
+	case len(schedule) == 2 && schedule[0] == "@every":
+		if _, err := time.ParseDuration(schedule[1]); err == nil {
+			return "@daily"
+		}
 	}
 	return ""
 }

@@ -50,12 +50,39 @@ func (s *capture) finish(name string, spec draft.Spec, title string) *draft.Scen
 	s.assumeDurations()
 	spec.Assumptions = s.draftAssumptions()
 	spec.AssumptionsComment = "Every result shows these. Remove an entry when you have corrected the scenario."
-	spec.Horizon = horizon
+	spec.Horizon = horizonFor(spec.Workloads)
 	return &draft.Scenario{Title: title, Name: name, Spec: spec}
 }
 
-// horizon is the length of every imported run.
-const horizon = 24 * time.Hour
+const (
+	// horizon is the usual length of an imported run.
+	horizon = 24 * time.Hour
+	// lateMinutes is the end of a run, in which [scenario.Spec.JobTimes] starts no Job.
+	lateMinutes = 10 * time.Minute
+	// wholeDayHorizon is the length of a run that starts each Job of one day, and none of the next day.
+	wholeDayHorizon = horizon + lateMinutes
+)
+
+// horizonFor returns the length of a run that counts the Jobs of all CronJobs.
+func horizonFor(workloads []draft.Workload) time.Duration {
+	if slices.ContainsFunc(workloads, func(w draft.Workload) bool { return w.Kind == scenario.CronJob && isLate(w.Schedule) }) {
+		return wholeDayHorizon
+	}
+	return horizon
+}
+
+// isLate reports whether the last minutes of a day have more than their share of a schedule's Jobs. Without these minutes,
+// "55 11,23 * * *" would lose 1 of 2 Jobs, whereas "*/5 * * * *" loses only 2 of 288.
+func isLate(schedule string) bool {
+	var all, late int
+	for due := range jobsOfTheDay(schedule) {
+		all++
+		if due >= horizon-lateMinutes {
+			late++
+		}
+	}
+	return late*int(horizon/lateMinutes) > all
+}
 
 func (s *capture) assumeOneEgressIP() {
 	s.assume(scenario.Assumption{
