@@ -106,23 +106,24 @@ func ofPullPolicy() []relaxation {
 	}}
 }
 
-func ofFaults(spec *scenario.Spec) []relaxation {
+func ofFaults(spec *scenario.Spec, baseline report.Policy) []relaxation {
 	var each []relaxation
 	for _, f := range spec.Faults {
 		name := faultName(f)
 		if slices.ContainsFunc(each, func(x relaxation) bool { return x.limit == "the "+name }) {
 			continue
 		}
+		alike := slices.DeleteFunc(slices.Clone(spec.Faults), func(other scenario.Fault) bool { return faultName(other) != name })
 		each = append(each, relaxation{
 			limit:  "the " + name,
 			change: "without that fault",
-			advice: tryBaking,
+			advice: faultAdvice(alike, baseline.FailedImages),
 			apply: func(s *scenario.Spec) {
 				dropFaults(s, func(other scenario.Fault) bool { return faultName(other) == name })
 			},
 		})
 	}
-	all := eachThenAll(each, relaxation{limit: "the faults together", change: "without them", advice: tryBaking})
+	all := eachThenAll(each, relaxation{limit: "the faults together", change: "without them", advice: faultAdvice(spec.Faults, baseline.FailedImages)})
 	return append(all, relaxation{
 		limit:  "the registry's random failures",
 		change: "without them",

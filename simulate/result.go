@@ -22,6 +22,8 @@ func figuresOf(spec *scenario.Spec, p scenario.Policy, out *model.Outcome) repor
 	}, bound(spec, p, out.Due))
 	figures.BeganSeconds, figures.LongestHoldSeconds = out.Began.Seconds(), out.LongestHold.Seconds()
 	figures.FailedAttempts = out.FailedAttempts
+	figures.FailedImages = failedImagesOf(spec, out)
+	figures.FailedImageSeconds = out.FailedImageSeconds
 	pending := out.StillWaiting[report.ForNode]
 	figures.Unschedulable = pending > 0 && out.StillWaiting == [len(out.StillWaiting)]int{report.ForNode: pending}
 	figures.KubeletRefusedPods = out.QPSExceededPods

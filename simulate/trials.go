@@ -113,7 +113,7 @@ type trialSearch struct {
 }
 
 func (s *trialSearch) run(ctx context.Context, base report.Policy) error {
-	first := slices.Concat(ofFaults(&s.spec), ofRateLimits(&s.spec))
+	first := slices.Concat(ofFaults(&s.spec, s.result.Baseline()), ofRateLimits(&s.spec))
 	last := ofPullPolicy()
 	if base.Waits[report.ForLimit]+base.Waits[report.ForRegistry] > base.Waits[report.ForKubelet] {
 		// If the registry only matters because of the pull policy, that policy is the more specific cause.

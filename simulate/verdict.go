@@ -81,7 +81,7 @@ func quotas(judged, free *job) (all []report.Quota) {
 
 // outages returns the registries that are down, if pods wait for any.
 func outages(run *job) (names []string) {
-	if run.figures.Waits[report.ForRegistry] == 0 {
+	if !run.figures.RegistryFailed() {
 		return nil
 	}
 	for i := range run.spec.Registries {

@@ -57,6 +57,10 @@ type Outcome struct {
 	QPSExceededPods int64
 	// Waits has how long counted pods waited for each cause.
 	Waits report.Waits
+	// FailedImages has the images that counted pods waited for because they were missing or denied. FailedImageSeconds is the
+	// part of the wait for registries in which only such images failed.
+	FailedImages       map[FailedImage]bool
+	FailedImageSeconds float64
 	// Longest is the counted pod that waited longest, Ready or not.
 	Longest report.Wait
 	// HeldNeverCharged counts pods that were held and then needed no unit.
@@ -107,7 +111,9 @@ func (p *pod) unexplained(until kernel.Time) time.Duration {
 // endBackOff counts how long a pod was in back-off. It comes before the kubelet does something for the pod.
 func (p *pod) endBackOff(w *World) {
 	if p.flags&podBackingOff != 0 {
-		p.waited(w, p.waitsOn(w), w.now.Sub(p.syncedAt(w)))
+		wait := w.now.Sub(p.syncedAt(w))
+		p.waited(w, p.waitsOn(w), wait)
+		p.noteFailedImages(w, wait)
 		p.flags &^= podBackingOff | podChanged
 	}
 }
@@ -391,6 +397,7 @@ func (w *World) outcome() *Outcome {
 func (p *pod) countUnfinished(w *World) {
 	w.out.StillWaiting[p.waitsOn(w)]++
 	w.out.Waits[p.waitsOn(w)] += p.unexplained(w.horizon).Seconds()
+	p.noteFailedImages(w, p.unexplained(w.horizon))
 	if p.wanted != noWait {
 		p.noteWait(w)
 	}

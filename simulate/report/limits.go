@@ -3,6 +3,7 @@ package report
 import (
 	"cmp"
 	"slices"
+	"strings"
 )
 
 // Cause is what a pod waits for.
@@ -16,7 +17,7 @@ const (
 	ForImages
 	ForStart
 	ForControlPlane
-	ForRegistry // it fails, but not by its limit
+	ForRegistry // it fails a pull, but not by its limit; this includes missing and denied images
 )
 
 // causes has the words for each cause.
@@ -151,6 +152,8 @@ func (p Policy) mostWaitedFor() string {
 		return " Pods spend most of their wait held or throttled."
 	case cause == ForLimit && limit != "":
 		return " Pods wait mostly for a rate limit (" + limit + ")."
+	case cause == ForRegistry && 2*p.FailedImageSeconds > p.Waits[cause]:
+		return " Pods wait mostly because " + strings.Join(imageFailures(p.FailedImages), ", and ") + "."
 	}
 	return " Pods wait mostly for " + causes[cause] + "."
 }

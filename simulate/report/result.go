@@ -149,6 +149,11 @@ type Policy struct {
 	// includes errors from a rate limit's `status` or a registry's `failures`, but not from an outage. The field is absent if no
 	// attempt failed.
 	FailedAttempts int64 `json:"failedAttempts,omitempty"`
+	// FailedImages lists the images that pods could not pull although the registry was up. Each entry has the `image` and a
+	// `reason`, which is Missing (404) or Denied (403). The field is absent if there are none.
+	FailedImages []FailedImage `json:"failedImages,omitempty"`
+	// FailedImageSeconds is the part of the wait for registries in which only those images failed.
+	FailedImageSeconds float64 `json:"-"`
 	// KubeletRefusedPods counts the pods for which the kubelet's own rate limit (`registryPullQPS`) rejected at least one pull.
 	// The kubelet retries, but many CI systems fail the task of such a pod.
 	KubeletRefusedPods int64 `json:"kubeletRefusedPods"`

@@ -72,15 +72,16 @@ func (v *Verdict) shortage() string {
 	}
 	switch {
 	case len(reasons) > 0:
-		return strings.Join(reasons, "; ")
 	case len(v.Outages) > 0: // no pull ever got through
-		return "pods cannot pull from " + few(v.Outages, 3)
+		reasons = append(reasons, "pods cannot pull from "+few(v.Outages, 3))
 	case v.Run.ThrottledAttempts+v.Run.FailedAttempts > 0:
-		return refusals(v.Run, v.Run)
-	case v.Run.Troubled():
-		return "pods wait for " + causes[ForRegistry]
+		reasons = append(reasons, refusals(v.Run, v.Run))
+	case v.Run.RegistryFailed():
+		reasons = append(reasons, "pods wait for "+causes[ForRegistry])
+	case len(v.Run.FailedImages) == 0:
+		return "none is throttled, but downloads keep pods waiting for over " + Lasting(progressDeadline)
 	}
-	return "none is throttled, but downloads keep pods waiting for over " + Lasting(progressDeadline)
+	return strings.Join(append(reasons, imageFailures(v.Run.FailedImages)...), "; ")
 }
 
 // demand says what is needed of a quota. It names the window if the event does not need everything in one.
