@@ -10,7 +10,6 @@ import (
 	"github.com/pullpace/pace/simulate/report"
 )
 
-// The file of this scenario would have more than the 2 MiB that a scenario file may have.
 func TestPlanAnswersFor5000Deployments(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
@@ -37,6 +36,7 @@ func TestPlanAnswersFor5000Deployments(t *testing.T) {
 		if !slices.ContainsFunc(plan.Assumptions, func(a report.Assumption) bool { return a.Code == "PaceNotSimulated" }) {
 			t.Error("the answer does not say that it leaves out Pace, whose run would take many minutes")
 		}
-		h.expect(h.run(strings.Fields("simulate import "+flags)...), ExitError, "`simulate` cannot read it", "2 MiB")
+		// The import fails unless `simulate` can read its file, which has over 2 MiB.
+		h.expect(h.run(strings.Fields("simulate import "+flags)...), ExitOK)
 	})
 }

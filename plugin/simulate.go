@@ -225,9 +225,9 @@ func scenarioText(s *cli.Session, file string) ([]byte, error) {
 
 // scenarioFile reads a file or standard input, and stops early if it is too large for a scenario.
 func scenarioFile(s *cli.Session, file string) ([]byte, error) {
-	text, err := s.ReadText(file, 4*scenario.MaxBytes) // a character of UTF-32 takes four bytes
+	text, err := s.ReadText(file, scenario.MaxFileBytes)
 	if _, tooLarge := errors.AsType[input.TooLargeError](err); tooLarge {
-		return nil, inFile(file, input.TooLargeError{Limit: scenario.MaxBytes})
+		return nil, inFile(file, input.TooLargeError{Limit: scenario.MaxFileBytes})
 	}
 	return text, err
 }

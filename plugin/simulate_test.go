@@ -329,7 +329,7 @@ func TestSimulateRefusesInputPastItsLimits(t *testing.T) {
 	t.Parallel()
 	h := simulateHarness(t, map[string]string{"empty.jsonl": strings.Repeat("\n", maxTraceLines+1)})
 	h.env.In = endlessComment{}
-	h.expect(h.run("simulate", "-"), ExitUsage, "-: is larger than the limit of 2 MiB")
+	h.expect(h.run("simulate", "-"), ExitUsage, "-: is larger than the limit of 64 MiB")
 	h.expect(h.run("simulate", "replay", "empty.jsonl"), ExitError, "more than the limit of 10000000 lines")
 }
 

@@ -17,7 +17,7 @@ func TestTheReferenceHasTheLimits(t *testing.T) {
 	for what, limit := range map[string]any{
 		"unless a lower limit applies":                                 MaxFile,
 		"nested lists and mappings":                                    MaxDepth,
-		"one YAML or JSON document":                                    MaxValues,
+		"one YAML or JSON document except a scenario":                  MaxValues,
 		"Values that YAML aliases expand to in all documents together": MaxAliasValues,
 		"Text that YAML aliases expand to in all documents together":   MaxAliasText,
 	} {

@@ -1,6 +1,7 @@
 package input
 
 import (
+	"cmp"
 	"fmt"
 
 	"go.yaml.in/yaml/v3"
@@ -25,18 +26,14 @@ func tooDeep(line int) Error {
 }
 
 // TooManyValues returns the error for a line in which a document exceeds MaxValues.
-func TooManyValues(line int) error {
-	return Error{Line: line, Problem: fmt.Sprintf("the document exceeds the limit of %d values", MaxValues)}
+func TooManyValues(line int) error { return tooManyValues(line, MaxValues) }
+
+func tooManyValues(line, limit int) error {
+	return Error{Line: line, Problem: fmt.Sprintf("the document exceeds the limit of %d values", limit)}
 }
 
-// CheckYAMLText refuses a document that is too large to parse. Separators are at least half as many as values, so a document
-// that passes needs at most twice the memory of MaxValues.
-func CheckYAMLText(text []byte) error {
-	if count, line := CountSeparators(text, MaxValues); count > MaxValues {
-		return TooManyValues(line)
-	}
-	return nil
-}
+// CheckYAMLText is [YAMLGuard.CheckText] with the limit MaxValues.
+func CheckYAMLText(text []byte) error { return new(YAMLGuard).CheckText(text) }
 
 // CountSeparators counts the punctuation that separates values in YAML and JSON, without parsing. It stops once the count
 // exceeds limit, and returns the line that it has reached.
@@ -64,9 +61,23 @@ func CountSeparators(text []byte, limit int) (count, line int) {
 // documents that one guard checks, because many small documents could otherwise take as long as one large one. The zero value
 // is ready for use.
 type YAMLGuard struct {
+	// MaxValues replaces the constant of that name, unless it is 0.
+	MaxValues int
+
 	aliasValues int
 	aliasText   Size
 	reparsed    Size // by Explain
+}
+
+func (g *YAMLGuard) maxValues() int { return cmp.Or(g.MaxValues, MaxValues) }
+
+// CheckText refuses a document that is too large to parse. Separators are at least half as many as values, so a document
+// that passes needs at most twice the memory of one at the limit.
+func (g *YAMLGuard) CheckText(text []byte) error {
+	if count, line := CountSeparators(text, g.maxValues()); count > g.maxValues() {
+		return tooManyValues(line, g.maxValues())
+	}
+	return nil
 }
 
 // Check returns an Error that names the limit which a document exceeds, or nil. It expands nothing, so its time grows only with
@@ -107,8 +118,8 @@ func (m *measurer) measure(n *yaml.Node, depth int) (extent, error) {
 		return extent{}, TooDeep(n.Line)
 	}
 	m.values++
-	if m.values > MaxValues {
-		return extent{}, TooManyValues(n.Line)
+	if limit := m.guard.maxValues(); m.values > limit {
+		return extent{}, tooManyValues(n.Line, limit)
 	}
 	for _, child := range n.Content {
 		inner, err := m.measure(child, depth+levels)

@@ -20,16 +20,6 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 )
 
-// MaxBytes limits the size of a scenario file.
-const MaxBytes = 2 << 20
-
-// maxNodes limits the number of values after aliases and counts are written out. maxText limits the bytes of each but the
-// story: a count of 10,000 would make gigabytes of one long name.
-const (
-	maxNodes = 1 << 19
-	maxText  = 1024
-)
-
 // Decode reads a scenario, fills in defaults and checks it. The error lists everything that is wrong.
 func Decode(data []byte) (*Scenario, error) { return With(data) }
 
@@ -55,11 +45,12 @@ func setLines(n *yaml.Node) {
 
 // parse reads a file that has one document.
 func parse(data []byte) (*yaml.Node, error) {
-	if len(data) > MaxBytes {
-		return nil, Errors{{Problem: input.TooLargeError{Limit: MaxBytes}.Error()}}
+	if len(data) > MaxFileBytes {
+		return nil, Errors{{Problem: input.TooLargeError{Limit: MaxFileBytes}.Error()}}
 	}
 	data = input.Text(data)
-	if err := input.CheckUTF8(data); err != nil {
+	guard := input.YAMLGuard{MaxValues: maxValues}
+	if err := cmp.Or(input.CheckUTF8(data), guard.CheckText(data)); err != nil {
 		return nil, inputError(err)
 	}
 	var root *yaml.Node
@@ -90,6 +81,9 @@ var (
 // syntaxError says why the parser stopped, and what to do about the usual causes. The parser's own message often names a
 // later line, or none.
 func syntaxError(data []byte, err error) error {
+	if len(data) > maxExplainedBytes {
+		return inputError(input.SyntaxError(err))
+	}
 	lineOf := func(found []int) int { return 1 + bytes.Count(data[:found[0]], []byte("\n")) }
 	if found := codeFence.FindIndex(data); found != nil {
 		return Errors{{Line: lineOf(found), Problem: "is not valid YAML: remove the lines with ``` around the scenario"}}
@@ -119,13 +113,13 @@ func decode(root *yaml.Node) (*Scenario, error) {
 	d := &decoder{
 		Spec: &s.Spec, names: map[string]*names{}, hosts: map[string]string{}, sizes: map[string]Size{}, running: map[string]int{},
 		wrong: map[string]bool{}, broken: map[string]bool{}, lines: map[string]int{}, fields: map[reflect.Type][]structField{}, defaults: parsedDefaults(),
-		rowAt: map[string]int{}, copies: map[string]copyOf{}, start: textOf(spec, "start"), timesStart: anyHas(fieldOf(spec, "nodePools"), "runtime", "start"),
+		rowAt: map[string]int{}, registryAt: map[string]string{}, copies: map[string]copyOf{}, start: textOf(spec, "start"), timesStart: anyHas(fieldOf(spec, "nodePools"), "runtime", "start"),
 		limitsNetwork: anyHas(fieldOf(spec, "registries"), "bandwidth") || anyHas(fieldOf(spec, "egress"), "bandwidth") || anyHas(fieldOf(spec, "nodePools"), "nic"),
 	}
-	if d.expand(spec); d.nodes <= maxNodes {
+	if d.expand(spec); d.nodes <= maxCopiedValues {
 		d.value("", root, reflect.ValueOf(s).Elem())
 	}
-	if d.nodes > maxNodes || len(d.errs) > maxErrors {
+	if d.nodes > maxCopiedValues || len(d.errs) > maxErrors {
 		return nil, d.errs.sorted()
 	}
 	version := v1alpha1.GroupVersion().String()

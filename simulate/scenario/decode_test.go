@@ -390,7 +390,7 @@ func TestARefusalNamesTheLimit(t *testing.T) {
 	const head = "apiVersion: pullpace.dev/v1alpha1\nkind: Scenario\nmetadata: {name: t}\n"
 	long := strings.Repeat("a", 1024)
 	for text, want := range map[string]string{
-		strings.Repeat("#", scenario.MaxBytes+1):                               "is larger than the limit of 2 MiB",
+		strings.Repeat("#", scenario.MaxFileBytes+1):                           "is larger than the limit of 64 MiB",
 		head + "spec: " + strings.Repeat("[", 200) + strings.Repeat("]", 200):  "line 4: is nested deeper than the limit of 200 levels",
 		head + "spec: " + strings.Repeat("[", 20_000):                          "is nested deeper than the limit of 200 levels",
 		head + "spec: [&a " + long + strings.Repeat(", *a", 16*1024+1) + "]":   "line 4: aliases expand to more than the limit of 16 MiB",

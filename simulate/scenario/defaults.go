@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"reflect"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -166,13 +165,26 @@ func parsedDefaults() map[string][]Default {
 	return out
 }
 
-// listIndices matches the indices in a path. The table of defaults has [] in their place.
-var listIndices = regexp.MustCompile(`\[[^]]*\]`)
+// fieldInDefaults returns a path as the table of defaults has it, with [] in place of each index. It runs for every absent field, for
+// which a regular expression is too slow.
+func fieldInDefaults(path string) string {
+	var field strings.Builder
+	field.Grow(len(path))
+	for rest := strings.TrimPrefix(path, "spec."); rest != ""; {
+		before, index, isList := strings.Cut(rest, "[")
+		field.WriteString(before)
+		if isList {
+			field.WriteString("[]")
+		}
+		_, rest, _ = strings.Cut(index, "]")
+	}
+	return field.String()
+}
 
 // fillDefault gives a missing field its default and notes that. given has the fields beside it. A struct gets the
 // defaults of its own fields. It returns false if there is no default.
 func (d *decoder) fillDefault(path string, given map[string]string, f structField, v reflect.Value) bool {
-	for _, def := range d.defaults[listIndices.ReplaceAllString(strings.TrimPrefix(path, "spec."), "[]")] {
+	for _, def := range d.defaults[fieldInDefaults(path)] {
 		if d.applies(def, given) {
 			d.fillingDefault = true
 			d.value(path, def.node.Content[0], v)
@@ -213,6 +225,9 @@ const DefaultEgress = "default"
 // and the images of workloads.
 func (d *decoder) fillImplied() {
 	d.declaredRegistries = len(d.Registries)
+	for _, r := range d.Registries {
+		d.noteHost(r)
+	}
 	used := slices.ContainsFunc(d.NodePools, func(p NodePool) bool { return p.Egress == DefaultEgress }) ||
 		slices.ContainsFunc(d.Mirrors, func(m Mirror) bool { return m.Egress == DefaultEgress })
 	there := slices.ContainsFunc(d.Egress, func(e Egress) bool { return e.Name == DefaultEgress })
@@ -274,7 +289,7 @@ func (d *decoder) noteDefault(path, value, source string) {
 // isKnownAndUndeclared reports whether a host is that of a well-known registry which the file does not describe. Any other
 // host may be a misspelling of a declared one, whose rate limit would then silently not apply.
 func (d *decoder) isKnownAndUndeclared(host string) bool {
-	return registries.WellKnown(host) && !slices.ContainsFunc(d.Registries, func(r Registry) bool { return core.RegistryHost(r.Host) == core.RegistryHost(host) })
+	return registries.WellKnown(host) && d.registryAt[core.RegistryHost(host)] == ""
 }
 
 // addRegistry adds a registry that the file names but does not describe, and returns its index.
@@ -287,7 +302,13 @@ func (d *decoder) addRegistry(path, host string) int {
 	d.noteDefault(path, value, "spec.registries does not list it")
 	d.names["registries"].index[host] = len(d.Registries)
 	d.Registries = append(d.Registries, r)
+	d.noteHost(r)
 	return len(d.Registries) - 1
+}
+
+func (d *decoder) noteHost(r Registry) {
+	host := core.RegistryHost(r.Host)
+	d.registryAt[host] = cmp.Or(d.registryAt[host], r.Name)
 }
 
 func hubLimiter(per Scope, limit int64) Limiter {
@@ -330,10 +351,5 @@ func (d *decoder) registryOf(image string) string {
 			return d.Registries[0].Name
 		}
 	}
-	for _, r := range d.Registries {
-		if core.RegistryHost(r.Host) == host {
-			return r.Name
-		}
-	}
-	return host
+	return cmp.Or(d.registryAt[host], host)
 }

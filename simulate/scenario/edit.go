@@ -40,6 +40,9 @@ func With(data []byte, edits ...Edit) (*Scenario, error) {
 	}
 	i := slices.Index(spec.Content, options)
 	spec.Content = slices.Delete(spec.Content, i-1, i+1) // options change the rest of the file
+	if err := checkSizeOfOptions(root, options); err != nil {
+		return nil, err
+	}
 	s, err := decode(copied(root, 0))
 	if err == nil {
 		err = s.readOptions(root, options)
@@ -88,8 +91,8 @@ func (ed *editor) set(node, value *yaml.Node, line int) error {
 	}
 	last := node.Content[len(node.Content)-1]
 	ed.added += max(count-len(node.Content), 0) * valuesIn(last)
-	if ed.added > maxNodes {
-		return fmt.Errorf("wants %d entries, which exceeds the limit of %d values", count, maxNodes)
+	if ed.added > maxCopiedValues {
+		return fmt.Errorf("wants %d entries, which exceeds the limit of %d values", count, maxCopiedValues)
 	}
 	node.Content = node.Content[:min(count, len(node.Content))]
 	for n := len(node.Content) + 1; n <= count; n++ {

@@ -74,8 +74,8 @@ func (d *decoder) repeat(path string, holder *yaml.Node, list string, groups gro
 				entry = d.copyFor(groups, "", itemsOf(fieldOf(holder, list))[i], member+1)
 			}
 			out = append(out, entry)
-			if d.nodes > maxNodes {
-				d.failAt(itemPath(path+list, i), entry.Line, "expands to more than %d values", maxNodes)
+			if d.nodes > maxCopiedValues {
+				d.failAt(itemPath(path+list, i), entry.Line, "expands to more than %d values", maxCopiedValues)
 				return
 			}
 		}
@@ -89,7 +89,7 @@ func (d *decoder) repeat(path string, holder *yaml.Node, list string, groups gro
 func (d *decoder) copyFor(groups groups, field string, n *yaml.Node, number int) *yaml.Node {
 	out := *n
 	out.Content = make([]*yaml.Node, 0, len(n.Content))
-	if d.nodes++; d.nodes > maxNodes {
+	if d.nodes++; d.nodes > maxCopiedValues {
 		return &out
 	}
 	if n.Kind == yaml.ScalarNode && groups[field][n.Value] > 0 {

@@ -53,6 +53,22 @@ func (s *Scenario) readOptions(root, options *yaml.Node) error {
 	return wrong.sorted()
 }
 
+// checkSizeOfOptions refuses options that would read too many values. A standard remedy, which is one word, reads none.
+func checkSizeOfOptions(root, options *yaml.Node) error {
+	count := 0
+	for _, option := range itemsOf(options) {
+		if option.Kind != yaml.ScalarNode {
+			count++
+		}
+	}
+	if values := valuesIn(root); count*values > maxValuesOfOptions {
+		problem := fmt.Sprintf("has %d options that each repeat the file's %d values, which exceeds the limit of %d values: keep at most %d",
+			count, values, maxValuesOfOptions, maxValuesOfOptions/values)
+		return Errors{{Path: "spec.options", Line: options.Line, Problem: problem}}
+	}
+	return nil
+}
+
 // checkOptionName reports a name that is misspelled, or is no text. The other keys of an option are fields of the spec.
 func checkOptionName(path string, option *yaml.Node) (Error, bool) {
 	name := fieldOf(option, "name")
@@ -124,17 +140,27 @@ func (ed *editor) patch(n, change *yaml.Node) error {
 		}
 		return nil
 	case !slices.ContainsFunc(change.Content, func(c *yaml.Node) bool { return textOf(c, "name") == "" }):
-		for _, c := range change.Content {
-			i := slices.IndexFunc(n.Content, func(e *yaml.Node) bool { return textOf(e, "name") == textOf(c, "name") })
-			if i < 0 {
-				n.Content = append(n.Content, c)
-			} else if err := ed.patch(n.Content[i], c); err != nil {
-				return err
-			}
-		}
-		return nil
+		return ed.patchByName(n, change)
 	}
 	return ed.set(n, change, 0)
+}
+
+// patchByName changes the entries of a list that a change names, and adds those that the list lacks.
+func (ed *editor) patchByName(list, change *yaml.Node) error {
+	byName := map[string]*yaml.Node{}
+	for _, entry := range slices.Backward(list.Content) { // the first of a name wins
+		byName[textOf(entry, "name")] = entry
+	}
+	for _, c := range change.Content {
+		name := textOf(c, "name")
+		if byName[name] == nil {
+			byName[name] = c
+			list.Content = append(list.Content, c)
+		} else if err := ed.patch(byName[name], c); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // moveKey gives a field of a mapping the line at which an option changes it, so that errors name that line.

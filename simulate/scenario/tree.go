@@ -64,62 +64,61 @@ func allHave(list *yaml.Node, name string) bool {
 }
 
 // unfold replaces aliases by what they stand for, and merge keys (<<) by the fields that they add. The result is a plain
-// tree.
+// tree. It reuses the nodes of root, because a copy would double the memory of a large file.
 func unfold(root *yaml.Node) (*yaml.Node, error) {
-	var guard input.YAMLGuard
+	guard := input.YAMLGuard{MaxValues: maxValues}
 	if err := guard.Check(root); err != nil {
 		return nil, inputError(err)
 	}
-	u := unfolder{story: fieldOf(fieldOf(root, "metadata"), "story")}
-	root = u.unfold(root)
+	u := unfolder{story: fieldOf(fieldOf(root, "metadata"), "story"), assumptions: fieldOf(fieldOf(root, "spec"), "assumptions")}
+	root = u.unfold(root, false)
 	return root, u.errs.sorted()
 }
 
 type unfolder struct {
-	story *yaml.Node // the one value that may be long
-	nodes int
-	errs  Errors // after the first one nothing more is unfolded
+	story, assumptions *yaml.Node // these are prose, whose values may be long
+	errs               Errors     // after the first one nothing more is unfolded
 }
 
 func (u *unfolder) fail(line int, format string, args ...any) {
 	u.errs = append(u.errs, Error{Line: line, Problem: fmt.Sprintf(format, args...)})
 }
 
-func (u *unfolder) unfold(n *yaml.Node) *yaml.Node {
-	line, isStory := n.Line, n == u.story
+func (u *unfolder) unfold(n *yaml.Node, isProse bool) *yaml.Node {
+	if len(u.errs) > 0 {
+		return n
+	}
+	line := n.Line
+	isProse = isProse || n == u.story || n == u.assumptions
 	if n.Kind == yaml.AliasNode {
-		n = n.Alias
+		n = copied(n.Alias, 0) // an anchor precedes its aliases, so it is unfolded already
 	}
-	out := *n
-	out.Anchor, out.Content = "", nil
-	switch u.nodes++; {
-	case len(u.errs) > 0:
-		return &out
-	case len(n.Value) > maxText && !isStory:
+	if len(n.Value) > maxText && !isProse {
 		u.fail(line, "has a value that is longer than the limit of %d bytes", maxText)
-		return &out
-	case u.nodes > maxNodes:
-		u.fail(line, "is where the file exceeds the limit of %d values, with its aliases expanded", maxNodes)
-		return &out
 	}
+	items := n.Content
+	n.Anchor, n.Content = "", items[:0]
 	var merged []*yaml.Node
-	for i := 0; i < len(n.Content); i++ {
-		item := u.unfold(n.Content[i])
+	for i := 0; i < len(items); i++ {
+		item := u.unfold(items[i], isProse)
 		if n.Kind != yaml.MappingNode || i%2 == 1 || item.Tag != "!!merge" {
-			out.Content = append(out.Content, item)
+			n.Content = append(n.Content, item)
 			continue
 		}
 		i++
-		if item = u.unfold(n.Content[i]); item.Kind == yaml.SequenceNode {
+		if item = u.unfold(items[i], isProse); item.Kind == yaml.SequenceNode {
 			merged = append(merged, item.Content...)
 		} else {
 			merged = append(merged, item)
 		}
 	}
-	if len(merged) > 0 {
-		u.merge(&out, merged)
+	if len(merged) > 0 && len(u.errs) == 0 {
+		u.merge(n, merged)
 	}
-	return &out
+	if n.Kind == yaml.MappingNode && len(n.Content) > 2*maxFields && len(u.errs) == 0 {
+		u.fail(line, "has a mapping with more than the limit of %d fields", maxFields)
+	}
+	return n
 }
 
 // merge adds fields that a mapping does not have yet. Earlier sources win.

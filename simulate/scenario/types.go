@@ -156,7 +156,7 @@ type Registry struct {
 	Host string `json:"host"`
 	// Limiters lists the registry's rate limits. A request is served and uses quota only if all of these rate limits allow
 	// it. Every quota is full at the start.
-	Limiters []Limiter `json:"limiters,omitempty"`
+	Limiters []Limiter `json:"limiters,omitempty" want:"0..100"`
 	// RTT is the round-trip time. The simulator draws a new round-trip time for every HTTP request, including requests to
 	// the token service.
 	RTT Distribution `json:"rtt,omitempty"`

@@ -83,6 +83,7 @@ func (d *decoder) resolve(path, n, listName string) (int, bool) {
 	switch {
 	case !ok && listName == "registries" && isName(n) && (list.implied || d.isKnownAndUndeclared(n)):
 		return d.addRegistry(path, n), true
+	case !ok && list.implied && len(d.Images) > maxImages: // validate reports it
 	case !ok && list.implied && isName(n):
 		d.addImage(path, Image{Name: n, Layers: []Layer{{Digest: n, Size: defaultLayer}}})
 		return len(d.Images) - 1, true
@@ -114,7 +115,7 @@ func (d *decoder) validate() {
 	d.require(len(d.NodePools) > 0, "spec.nodePools", "is empty: there is nothing to simulate")
 	d.check("spec", spec)
 	d.validateTimeline()
-	d.require(len(d.Images) <= maxImages || d.given("spec.images"), "spec.workloads", "name %d images, want at most %d", len(d.Images), maxImages)
+	d.require(len(d.Images) <= maxImages || d.given("spec.images"), "spec.workloads", "name more than the limit of %d images", maxImages)
 	d.validateCaches()
 }
 
@@ -123,11 +124,10 @@ type validator interface {
 	check(d *decoder, path string)
 }
 
-// check applies the rules in the tags of all fields, and then those of their types. It skips a list with too many
-// entries.
+// check applies the rules in the tags of all fields, and then those of their types.
 func (d *decoder) check(path string, v reflect.Value) {
 	switch {
-	case d.wrong[path]:
+	case d.wrong[path] || len(d.errs) > maxErrors:
 	case v.Kind() == reflect.Slice:
 		for i := range v.Len() {
 			d.check(itemPath(path, i), v.Index(i))

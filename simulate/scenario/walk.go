@@ -46,6 +46,7 @@ type decoder struct {
 
 	names       map[string]*names // by the list of spec that has them
 	hosts       map[string]string // path of the registry, by host
+	registryAt  map[string]string // name of the first registry, by host
 	sizes       map[string]Size   // by digest of the layer
 	running     map[string]int    // pods at the start, by cluster
 	nodesAtMost int               // in all pools, with those that autoscalers may add
@@ -62,6 +63,9 @@ func (d *decoder) fail(path, format string, args ...any) {
 }
 
 func (d *decoder) failAt(path string, line int, format string, args ...any) {
+	if len(d.errs) > maxErrors {
+		return
+	}
 	d.wrong[path] = true
 	for in := path; in != "" && !d.broken[in]; in = parentOf(in) {
 		d.broken[in] = true
@@ -231,6 +235,9 @@ func (d *decoder) structure(path string, n *yaml.Node, v reflect.Value) {
 			continue
 		}
 		given[name] = e.value.Value
+		if d.isTooLong(full, fields[i], e.value) {
+			continue
+		}
 		d.value(full, e.value, v.Field(fields[i].index))
 	}
 	if v.Type().PkgPath() != ownPackage {
@@ -248,6 +255,18 @@ func (d *decoder) structure(path string, n *yaml.Node, v reflect.Value) {
 			d.fail(full, "has no value: write one, or omit the field")
 		}
 	}
+}
+
+// isTooLong reports an error if a list has more entries than its rule allows. Such a list is not read, because its entries and
+// their defaults may take a hundred times the memory of their text.
+func (d *decoder) isTooLong(path string, f structField, list *yaml.Node) bool {
+	lowest, highest, ranged := strings.Cut(f.rule, "..")
+	entries := len(itemsOf(list))
+	if f.kind != reflect.Slice || !ranged || float64(entries) <= bound(highest) {
+		return false
+	}
+	d.fail(path, "has %d entries, want %s to %s", entries, lowest, highest)
+	return true
 }
 
 // structField is a field of a struct, with the name that files use.

@@ -18,7 +18,11 @@ var (
 	scenarioAPI  = regexp.MustCompile(`(?s)pullpace\.dev/v1.*\bnodePools"?:`)
 )
 
+// AreManifests reports whether a text that is no valid scenario has Kubernetes objects instead. It searches only the beginning,
+// because the patterns would take many seconds for the largest file.
 func AreManifests(text []byte) bool {
+	const beginning = 2 << 20
+	text = text[:min(len(text), beginning)]
 	return objectKind.Match(text) && !scenarioMark.Match(text) && !scenarioAPI.Match(text)
 }
 
