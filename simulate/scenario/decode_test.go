@@ -312,7 +312,7 @@ func TestHostileFilesAreRefused(t *testing.T) {
 		bomb += string(c) + ": &" + string(c) + " [" + strings.TrimSuffix(strings.Repeat("*"+p+", ", 10), ", ") + "]\n"
 	}
 	tests := map[string]string{
-		"10 MB":               "spec: {" + strings.Repeat("a: 1, ", 10<<20/6) + "}",
+		"20 MB":               "spec: {" + strings.Repeat("a: 1, ", 20<<20/6) + "}",
 		"256 kB of unknowns":  "spec: {" + strings.Repeat("a: 1, ", 1<<18/6) + "}",
 		"128 kB of limiters":  "spec: {registries: [{limiters: [" + strings.Repeat("{}, ", 1<<17/4) + "]}]}",
 		"128 kB of workloads": "spec: {workloads: [" + strings.Repeat("{name: a}, ", 1<<17/11) + "]}",
