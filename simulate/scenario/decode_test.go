@@ -312,7 +312,7 @@ func TestHostileFilesAreRefused(t *testing.T) {
 		bomb += string(c) + ": &" + string(c) + " [" + strings.TrimSuffix(strings.Repeat("*"+p+", ", 10), ", ") + "]\n"
 	}
 	tests := map[string]string{
-		"10 MB":               "spec: {" + strings.Repeat("a: 1, ", 10<<20/6) + "}",
+		"20 MB":               "spec: {" + strings.Repeat("a: 1, ", 20<<20/6) + "}",
 		"256 kB of unknowns":  "spec: {" + strings.Repeat("a: 1, ", 1<<18/6) + "}",
 		"128 kB of limiters":  "spec: {registries: [{limiters: [" + strings.Repeat("{}, ", 1<<17/4) + "]}]}",
 		"128 kB of workloads": "spec: {workloads: [" + strings.Repeat("{name: a}, ", 1<<17/11) + "]}",
@@ -390,7 +390,7 @@ func TestARefusalNamesTheLimit(t *testing.T) {
 	const head = "apiVersion: pullpace.dev/v1alpha1\nkind: Scenario\nmetadata: {name: t}\n"
 	long := strings.Repeat("a", 1024)
 	for text, want := range map[string]string{
-		strings.Repeat("#", scenario.MaxBytes+1):                               "is larger than the limit of 2 MiB",
+		strings.Repeat("#", scenario.MaxFileBytes+1):                           "is larger than the limit of 64 MiB",
 		head + "spec: " + strings.Repeat("[", 200) + strings.Repeat("]", 200):  "line 4: is nested deeper than the limit of 200 levels",
 		head + "spec: " + strings.Repeat("[", 20_000):                          "is nested deeper than the limit of 200 levels",
 		head + "spec: [&a " + long + strings.Repeat(", *a", 16*1024+1) + "]":   "line 4: aliases expand to more than the limit of 16 MiB",
