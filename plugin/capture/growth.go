@@ -102,6 +102,7 @@ func (s *capture) sizeAutoscaled() {
 			continue
 		}
 		possible, _ := s.mostReplicas(w)
+		possible = min(possible, kubeletMaxPods*view.Sum(s.pools, func(p *pool) int { return p.size }))
 		sizes := map[guess.Side]int{guess.Low: w.scaled.fewest, guess.High: max(min(w.scaled.most, possible), w.replicas)}
 		usual := guess.High
 		if w.replicas == sizes[guess.Low] {

@@ -40,8 +40,10 @@ func (l *workload) withImage(name string, im *image) []container {
 // after returns the containers that a rollout leads to.
 func (l *workload) after(w *World, rollout *scenario.SetImage) []container {
 	out := l.withImage(rollout.Container, w.names.image[rollout.Image])
-	for i, name := range rollout.Images {
-		out[i].image = w.names.image[name]
+	if rollout.AllContainers {
+		for i, c := range l.spec.AllContainers() {
+			out[i].image = w.names.image[rollout.VersionOf(l.spec, c)]
+		}
 	}
 	return out
 }

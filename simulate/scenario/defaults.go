@@ -338,6 +338,7 @@ func (d *decoder) nextVersion(path, image string, n int) string {
 		}
 		d.names["images"].index[next.Name] = len(d.Images)
 		d.Images = append(d.Images, next)
+		d.versions++
 	}
 	return image + version
 }

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"strings"
 	"time"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
@@ -43,11 +44,9 @@ type (
 		Container string `json:"container,omitempty"`
 		// Image is the new image. Defaults to a new version of the container's image, in which only the last layer differs.
 		Image string `json:"image,omitempty"`
-		// AllContainers gives every container and init container a new version of its image, in one rollout. It cannot be
-		// combined with `container` or `image`.
+		// AllContainers gives every container and init container a new version of its image, in one rollout. Leave out
+		// `container` and `image` with it.
 		AllContainers bool `json:"allContainers,omitempty"`
-		// Images has those versions, in the order of Workload.AllContainers.
-		Images []string `json:"-"`
 	}
 	Rollback struct {
 		// Workload is the name of the workload to roll back.
@@ -271,4 +270,11 @@ type Goal struct {
 	// Value is the number that the metric is compared with. For a metric in seconds, the value can also be a duration,
 	// such as 25m.
 	Value Value `json:"value"`
+}
+
+// VersionOf returns the image that a container of a workload gets with AllContainers. If the first container gets api-v2 in place
+// of api, the one with proxy gets proxy-v2.
+func (s *SetImage) VersionOf(w *Workload, c Container) string {
+	first := w.AllContainers()[w.ContainersNamed("")[0]]
+	return c.Image + strings.TrimPrefix(s.Image, first.Image)
 }

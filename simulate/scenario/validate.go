@@ -83,7 +83,7 @@ func (d *decoder) resolve(path, n, listName string) (int, bool) {
 	switch {
 	case !ok && listName == "registries" && isName(n) && (list.implied || d.isKnownAndUndeclared(n)):
 		return d.addRegistry(path, n), true
-	case !ok && list.implied && len(d.Images) > maxImages: // validate reports it
+	case !ok && list.implied && len(d.Images)-d.versions > maxImages: // validate reports it
 	case !ok && list.implied && isName(n):
 		d.addImage(path, Image{Name: n, Layers: []Layer{{Digest: n, Size: defaultLayer}}})
 		return len(d.Images) - 1, true
@@ -115,7 +115,7 @@ func (d *decoder) validate() {
 	d.require(len(d.NodePools) > 0, "spec.nodePools", "is empty: there is nothing to simulate")
 	d.check("spec", spec)
 	d.validateTimeline()
-	d.require(len(d.Images) <= maxImages || d.given("spec.images"), "spec.workloads", "name more than the limit of %d images", maxImages)
+	d.require(len(d.Images)-d.versions <= maxImages || d.given("spec.images"), "spec.workloads", "name more than the limit of %d images", maxImages)
 	d.validateCaches()
 }
 

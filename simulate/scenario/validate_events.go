@@ -119,11 +119,13 @@ func (d *decoder) checkEntry(path string, e Entry, state *timelineState) {
 		field, image, w := path+".setImage.workload", path+".setImage.image", d.workload(s.Workload)
 		container, known := d.resolveContainer(path+".setImage.container", w, s.Container)
 		_, hasImage := d.names["images"].index[container.Image] // otherwise the workload has an error
-		if s.AllContainers && known {
-			d.require(s.Container+s.Image == "", path+".setImage.allContainers", "cannot be combined with container or image")
+		if s.AllContainers && known && hasImage {
+			revision := state.revisions[w.Name] + 1
 			for _, c := range w.AllContainers() {
-				s.Images = append(s.Images, d.nextVersion(image, c.Image, state.revisions[w.Name]+1))
+				d.nextVersion(image, c.Image, revision)
 			}
+			isDefault := s.Image == "" || s.Image == d.nextVersion(image, container.Image, revision) // a trace has the defaults filled in
+			d.require(s.Container == "" && isDefault, path+".setImage.allContainers", "cannot be combined with container or image")
 		}
 		if known && hasImage && s.Image == "" {
 			s.Image = d.nextVersion(image, container.Image, state.revisions[w.Name]+1)

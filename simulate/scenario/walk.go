@@ -49,6 +49,7 @@ type decoder struct {
 	registryAt  map[string]string // name of the first registry, by host
 	sizes       map[string]Size   // by digest of the layer
 	running     map[string]int    // pods at the start, by cluster
+	versions    int               // images that rollouts have added, which do not count against the limit
 	nodesAtMost int               // in all pools, with those that autoscalers may add
 }
 

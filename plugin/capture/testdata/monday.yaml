@@ -10,15 +10,6 @@ spec:
     message: "No rate limit is assumed for 1 registry host, although one is published that a cluster can reach."
     objects: [quay.io]
     action: "Declare the limit in a PullBudget or in the scenario's `limiters`. docs/registries.md lists known limits."
-  - code: UnscheduledPods
-    weight: LeftOut
-    message: "The scenario leaves out the unscheduled pods of 1 workload."
-    objects: [shop/web]
-  - code: TaintedNodes
-    weight: LeftOut
-    message: "The scenario leaves out 1 tainted or cordoned node, and the pods there."
-    objects: [master-1]
-    action: "Add such nodes to the scenario's `nodePools`, and their pods to `workloads`."
   - code: PullBudgetSettings
     weight: LeftOut
     message: "One PullBudget stands for all pulls from its registry, and the verdict leaves out 3 settings."
@@ -29,6 +20,15 @@ spec:
     message: "The scenario leaves out priorityClassName of 1 workload, whose pods may run on other nodes or start in another order."
     objects: ["shop/web/statefulset: priorityClassName"]
     action: "Set `nodePools`, `nodeSelector` and `priority` in the scenario."
+  - code: TaintedNodes
+    weight: LeftOut
+    message: "The scenario leaves out 1 tainted or cordoned node, and the pods there."
+    objects: [master-1]
+    action: "Add such nodes to the scenario's `nodePools`, and their pods to `workloads`."
+  - code: UnscheduledPods
+    weight: LeftOut
+    message: "The scenario leaves out the unscheduled pods of 1 workload."
+    objects: [shop/web]
   - code: EgressIP
     weight: Assumed
     message: "The nodes are assumed to share one egress IP, as behind a NAT gateway."
@@ -38,47 +38,47 @@ spec:
     message: "No rate limit is assumed for 1 registry host, because no PullBudget gives one."
     objects: [ghcr.io]
     action: "Declare the limit in a PullBudget or in the scenario's `limiters`. docs/registries.md lists known limits."
-  - code: ImageSize
+  - code: ProbedRateLimits
     weight: Assumed
-    message: "An image size of 100 MB is assumed for 3 images."
-    objects: ["ghcr.io/acme/proxy:1", "quay.io/acme/db:15", "registry.corp:5000/ml/train:latest"]
-    action: "Give the real sizes in the scenario's `images`."
+    message: "The probed rate limit of 1 registry host is assumed to be a rolling window, with a full quota at the start."
+    objects: [docker.io]
   - code: ExemptImages
     weight: Assumed
     message: "The pulls of 1 image may be overestimated, because Docker Hub exempts the images of some publishers from its rate limit."
     objects: ["docker.io/acme/shop:v7"]
     action: "Set `exempt: true` for such an image in the scenario's `images`."
-  - code: ProbedRateLimits
+  - code: ImageSize
     weight: Assumed
-    message: "The probed rate limit of 1 registry host is assumed to be a rolling window, with a full quota at the start."
-    objects: [docker.io]
+    message: "An image size of 100 MB is assumed for 3 images."
+    objects: ["ghcr.io/acme/proxy:1", "quay.io/acme/db:15", "registry.corp:5000/ml/train:latest"]
+    action: "Give the real sizes in the scenario's `images`."
+  - code: Network
+    weight: Assumed
+    message: "The assumed bandwidth is 10Gbps for a shared egress IP and 5Gbps for a node. A round trip takes 100 ms, and a node unpacks 100MBps."
+    action: "Set `bandwidth`, `nic`, `rtt` and `unpack` in the scenario."
+  - code: ImageLayers
+    weight: Assumed
+    message: "Nodes report no layers, so each image is assumed to have one layer of its own, and to serve several platforms."
   - code: KubeletDefaults
     weight: Assumed
     message: "The kubelet configuration of 1 pool was not readable, so the defaults of Kubernetes or of the provider are assumed."
     objects: [gpu-m6i.large]
     action: "Set `kubelet` in the scenario's `nodePools`."
-  - code: NodeAutoscaler
-    weight: Assumed
-    message: "Nodes are spread evenly over their zones, and no autoscaler adds any for pods that do not fit."
-    action: "Set `autoscaler: {type: Karpenter or ClusterAutoscaler, max: N}` in the scenario's `nodePools`."
-  - code: ImageLayers
-    weight: Assumed
-    message: "Nodes report no layers, so each image is assumed to have one layer of its own, and to serve several platforms."
-  - code: PacePolicy
-    weight: Assumed
-    message: "The run with Pace enforces the first PacePolicy for all pods, whatever its mode and its selectors are."
-  - code: NodeCapacity
-    weight: Assumed
-    message: "CPU and memory are assumed to suffice for as many pods as a kubelet allows."
-    action: "Set `podsPerNode` in the scenario. With more capacity, Pace can put more pods on nodes that have their images."
-  - code: Network
-    weight: Assumed
-    message: "The assumed bandwidth is 10Gbps for a shared egress IP and 5Gbps for a node. A round trip takes 100 ms, and a node unpacks 100MBps."
-    action: "Set `bandwidth`, `nic`, `rtt` and `unpack` in the scenario."
   - code: Startup
     weight: Assumed
     message: "A pod is assumed to be ready 5 seconds after its containers start, to wait for no volume, and to exit at once, whatever its grace period. Init containers that were not seen to run exit at once."
     action: "Set `startup`, `volumeWait`, `terminationGracePeriod` and `runs` in the scenario."
+  - code: NodeAutoscaler
+    weight: Assumed
+    message: "Nodes are spread evenly over their zones, and no autoscaler adds any for pods that do not fit."
+    action: "Set `autoscaler: {type: Karpenter or ClusterAutoscaler, max: N}` in the scenario's `nodePools`."
+  - code: NodeCapacity
+    weight: Assumed
+    message: "CPU and memory are assumed to suffice for as many pods as a kubelet allows."
+    action: "Set `podsPerNode` in the scenario. With more capacity, Pace can put more pods on nodes that have their images."
+  - code: PacePolicy
+    weight: Assumed
+    message: "The run with Pace enforces the first PacePolicy for all pods, whatever its mode and its selectors are."
   horizon: 24h
   registries:
   - name: docker.io

@@ -85,6 +85,7 @@ spec:
   - {at: 1m, scale: {workload: my-api, replicas: 6}}
   - {at: 2m, prePull: {workload: my-api, container: app, image: my-image, nodes: 2, keep: true}}
   - {at: 3m, setImage: {workload: my-api, container: app, image: my-image}}
+  - {at: 3m, setImage: {workload: my-api, allContainers: true}}
   - {at: 4m, rollback: {workload: my-api}}
   - {at: 5m, addNodes: {pool: my-pool, count: 2}}
   - {at: 6m, removeNodes: {pool: my-pool, count: 1}}
