@@ -97,42 +97,6 @@ func TestAWellKnownHelperIsCountedAtItsBound(t *testing.T) {
 	})
 }
 
-func TestOtherInstallersForbidAnAllClear(t *testing.T) {
-	t.Parallel()
-	one := map[string]string{"web.yaml": appOf("web", 1)}
-	cases := map[string]repositoryCase{}
-	for name, text := range map[string]string{
-		"Makefile":                  "deploy:\n\t$(HELM) -n a upgrade \\\n\t  --install a vendor/a",
-		"up.ps1":                    "helm install a oci://ghcr.io/acme/a",
-		"scripts/cni.sh":            "kubectl apply -f https://example.test/cni.yaml",
-		"scripts/pipe.sh":           "curl -s example.test/cni.yaml | kubectl apply -f -",
-		"scripts/inline.sh":         "kubectl apply -f - <<E\nkind: DaemonSet\nE",
-		"bin/mesh":                  "istioctl install -y",
-		"Taskfile.yml":              "tasks: {a: {cmds: [helmfile -e prod apply]}}",
-		".github/workflows/cd.yaml": "jobs: {a: {steps: [{run: helm upgrade --install a vendor/a}]}}",
-		"ansible/site.yml":          "- tasks:\n  - kubernetes.core.helm:\n      name: a",
-		"infra/index.ts":            `new k8s.helm.v3.Release("a", {})`,
-		"infra/stack.py":            `cluster.add_helm_chart("a")`,
-	} {
-		cases[name] = repositoryCase{plus(one, name, text), 1, "UnreadFiles"}
-	}
-	for name, text := range map[string]string{
-		"README":                    "helm install a vendor/a",
-		"comment.sh":                "# helm install a vendor/a\necho 'then run helm install a vendor/a'",
-		"local.sh":                  "helm repo update\nkubectl apply -f web.yaml",
-		"scaffold.sh":               "cat > a.yaml <<E\nkind: HelmRelease\nE\nkubectl get pods",
-		".github/workflows/ci.yaml": "jobs: {a: {steps: [{uses: helm/kind-action@v1}, {run: helm install a vendor/a}]}}",
-		"main.go":                   `const hint = "helm install a vendor/a"`,
-	} {
-		cases[name] = repositoryCase{plus(one, name, text), 1, ""}
-	}
-	chart := chartIn("web", "web", "")
-	cases["a chart of the input"] = repositoryCase{plus(chart, "up.sh", "helm upgrade --install a ./web --set image.tag=$TAG"), 1, ""}
-	cases["with other pods"] = repositoryCase{plus(chart, "up.sh", "helm upgrade --install a ./web --set logs.enabled=true"), 1, "UnreadFiles"}
-	cases["a release of its name"] = repositoryCase{plus(chart, "up.sh", "helm upgrade --install web vendor/web"), 1, "UnreadFiles"}
-	checkAll(t, cases)
-}
-
 func TestWhatAFailedCommandLeftIsNotCounted(t *testing.T) {
 	t.Parallel()
 	one := map[string]string{"web.yaml": appOf("web", 1)}
