@@ -20,6 +20,12 @@ type PullSecret struct {
 
 // addSecret keeps the registries of a pull secret, unless it is encrypted or a placeholder.
 func (s *Surroundings) addSecret(u *unstructured.Unstructured) {
+	if secret, known := pullSecretOf(u); known {
+		s.PullSecrets = append(s.PullSecrets, secret)
+	}
+}
+
+func pullSecretOf(u *unstructured.Unstructured) (secret PullSecret, known bool) {
 	valueOf := func(key string) []byte {
 		decoded, _ := base64.StdEncoding.DecodeString(textAt(u, "data", key)) // then it is no JSON either
 		return []byte(cmp.Or(textAt(u, "stringData", key), string(decoded)))
@@ -28,14 +34,14 @@ func (s *Surroundings) addSecret(u *unstructured.Unstructured) {
 		Auths map[string]struct{} `json:"auths"`
 	}
 	if json.Unmarshal(valueOf(corev1.DockerConfigJsonKey), &config) != nil && json.Unmarshal(valueOf(corev1.DockerConfigKey), &config.Auths) != nil {
-		return
+		return PullSecret{}, false
 	}
-	secret := PullSecret{Namespace: u.GetNamespace(), Name: u.GetName()}
+	secret = PullSecret{Namespace: u.GetNamespace(), Name: u.GetName()}
 	for address := range config.Auths {
 		name, _, _ := strings.Cut(strings.TrimPrefix(strings.TrimPrefix(address, "https://"), "http://"), "/")
 		if _, host, ok := inspect.NormalImage(name + "/any/image"); ok && strings.ContainsAny(name, ".:") {
 			secret.Hosts = append(secret.Hosts, host)
 		}
 	}
-	s.PullSecrets = append(s.PullSecrets, secret)
+	return secret, true
 }

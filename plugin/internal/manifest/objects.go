@@ -87,6 +87,7 @@ func (r *Reader) addObject(at place, n *yaml.Node, u *unstructured.Unstructured)
 	if owner := metav1.GetControllerOf(u); owner != nil {
 		o.controller = OwnerKey{Kind: owner.Kind, Namespace: u.GetNamespace(), Name: owner.Name}
 	}
+	r.addSetupsOf(o, u)
 	if outcome != nil {
 		r.conclude(at.entry, *outcome)
 		return

@@ -85,6 +85,7 @@ func (r *repository) reportSource(s *source, g *rendering, c *choice, handed map
 	}
 	hasManifests := !s.isScanned()
 	for _, f := range files {
+		r.reportSetups(f, c)
 		name, outcome := r.outcomeOf(f, g, c)
 		hasManifests = hasManifests || f.readable || outcome.List != manifest.NoPull
 		if !handed[f.path] {

@@ -23,6 +23,7 @@ type file struct {
 	outcome  manifest.Outcome
 	target   string // of a link to another part of the input
 	installs bool   // it has a tool other than Flux and Argo CD install workloads
+	setups   []manifest.Setup
 
 	mayBeValues bool // by its format and its place
 	isValues    bool // it seems to have values for a chart
@@ -106,6 +107,7 @@ func (r *repository) scanEntry(f *file, mode fs.FileMode) {
 		f.outcome = notCounted(manifest.Unread, "is not a regular file")
 	default:
 		r.classify(f)
+		r.findSetups(f)
 	}
 	r.files = append(r.files, f)
 }
