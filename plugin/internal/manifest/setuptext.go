@@ -33,6 +33,8 @@ var (
 		`|container-registry\.mirrors\]\]\s+registry *= *"` + anyRegistry + `|kind: RegistryMirrorConfig\s+name: ["']?` + anyRegistry)
 	// hostsFile matches a hosts.toml that lies elsewhere than on the node.
 	hostsFile = regexp.MustCompile(`(?m)^\s*server *= *["']https?://` + anyRegistry + `.*\s+\[host\.`)
+	// variableEndpoint matches a mirror whose whole URL a template fills in.
+	variableEndpoint = regexp.MustCompile(`(^|\[host\.|endpoints? *[:=][\s\[-]*)["'](\$|\{\{)`)
 	// nextTable matches the start of a table of TOML that is about something else.
 	nextTable = regexp.MustCompile(`\n\s*\[+(plugins|settings)|\n---`)
 	// mirrorSection matches the field under which k3s, RKE2, Talos, kops, Kubespray and OpenShift list registries with mirrors.
@@ -56,6 +58,8 @@ var (
 	// createsPullSecret matches the command, with its arguments.
 	createsPullSecret = regexp.MustCompile(`(?m)^(.*)\bcreate secret docker-registry\b(.*)`)
 	printsText        = regexp.MustCompile(`\b(echo|printf) [^|;&]*$`)
+	// literalServer matches a server that is no variable. It outweighs the name of the Secret.
+	literalServer = regexp.MustCompile(`--docker-server[= ]["']?\w\S*`)
 	// addsPullSecret matches the admission policies that change pods.
 	addsPullSecret = regexp.MustCompile(`(?s)(\bmutat(e|ions):.*|\blocation: ["']?spec\.)imagePullSecrets`)
 	namesHub       = regexp.MustCompile(`(?i)docker[-_.]?(hub|io)`)
@@ -134,9 +138,6 @@ func withOtherHosts(text string, entry *regexp.Regexp, listedIsEnough bool) (reg
 	return registries
 }
 
-// variableEndpoint matches a mirror whose whole URL a template fills in.
-var variableEndpoint = regexp.MustCompile(`(^|\[host\.|endpoints? *[:=][\s\[-]*)["'](\$|\{\{)`)
-
 // sectionAt returns the field that begins a text, with the lines that belong to it by their indentation.
 func sectionAt(text string) string {
 	indentOf := func(line string) int { return len(line) - len(strings.TrimLeft(line, " -")) }
@@ -162,6 +163,3 @@ func hasHubLogin(path, text string) bool {
 	return nodeLogin.MatchString(text) || pullSecret.MatchString(path+"\n"+text) && hubName.MatchString(text) ||
 		addsPullSecret.MatchString(text) && namesHub.MatchString(text)
 }
-
-// literalServer matches a server that is no variable. It outweighs the name of the Secret.
-var literalServer = regexp.MustCompile(`--docker-server[= ]["']?\w\S*`)

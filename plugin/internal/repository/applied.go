@@ -30,7 +30,10 @@ var (
 	podlessResource = regexp.MustCompile(`^(secrets?|ns|namespace|cm|configmaps?|sa|serviceaccount|(cluster)?role(binding)?|service|svc|ingress|priorityclass)(/|$)`)
 	// editsPods matches an edit that may change the number of pods.
 	editsPods = regexp.MustCompile(`(?i)replica|kind`)
-	isDryRun  = regexp.MustCompile(`^(--help|--dry-run(=(client|server|true))?)$`)
+	// dryRunFlag matches the flags with which a command applies nothing.
+	dryRunFlag = regexp.MustCompile(`^(--help|--dry-run(=(client|server|true))?)$`)
+	// shellPrefix matches the words that may come before a program.
+	shellPrefix = regexp.MustCompile(`^@?(sudo|env|\w+=.*)$`)
 	// plainWord matches a path or a variable that can have no credentials.
 	plainWord = regexp.MustCompile(`^[\w./\\*$(){} -]{1,80}$`)
 )
@@ -60,10 +63,12 @@ func isProgram(names ...string) func(word string) bool {
 	}
 }
 
-func isKubectl(word string) bool { return isProgram("kubectl", "oc", "k", "kc")(word) }
+func isKubectl(word string) bool {
+	return word == "k" || word == "kc" || isProgram("kubectl", "oc")(word)
+}
 
 func (s *script) applied(c *shellCommand, arguments []string) string {
-	if slices.ContainsFunc(arguments, isDryRun.MatchString) || slices.ContainsFunc(arguments, isProgram("talosctl")) {
+	if slices.ContainsFunc(c.words, dryRunFlag.MatchString) { // a variable has that flag only in some runs
 		return ""
 	}
 	if tool := otherInstaller.FindStringSubmatch(strings.Join(c.words, " ")); tool != nil {
@@ -89,12 +94,19 @@ func (s *script) applied(c *shellCommand, arguments []string) string {
 	default:
 		return s.manifests(c, rest)
 	}
-	// A function, an alias or a variable of any name may stand for kubectl or Helm.
+	return s.appliedByWrapper(c, arguments)
+}
+
+// appliedByWrapper is for a function, an alias or a variable of any name, which may stand for kubectl or Helm.
+func (s *script) appliedByWrapper(c *shellCommand, arguments []string) string {
 	if i := slices.Index(arguments, "upgrade"); i > 0 && slices.Contains(arguments, "--install") {
 		return s.chart(arguments[i+1:])
 	}
-	if i := slices.Index(arguments, "apply"); i > 0 && !slices.Contains(arguments[:i], "exec") {
+	if i := slices.Index(arguments, "apply"); i > 0 && !slices.ContainsFunc(arguments[:i], isProgram("exec", "talosctl")) {
 		return s.manifests(c, arguments[i+1:])
+	}
+	if len(arguments) > 1 && isUnknownWord(arguments[0]) && (arguments[1] == "create" || arguments[1] == "replace") {
+		return s.manifests(c, arguments[2:])
 	}
 	return ""
 }
@@ -118,7 +130,8 @@ func (s *script) manifests(c *shellCommand, arguments []string) (foreign string)
 
 // filesOf traces an argument that names files.
 func (s *script) filesOf(list string) (foreign string) {
-	if inside, isCommand := strings.CutPrefix(list, "<("); isCommand {
+	const longestCommand = 4096 // it bounds how deeply they nest
+	if inside, isCommand := strings.CutPrefix(list, "<("); isCommand && len(inside) <= longestCommand {
 		for _, c := range splitCommands(strings.TrimSuffix(inside, ")"), 0) {
 			if !c.isPiped {
 				foreign = cmp.Or(foreign, s.outputOf(c))
@@ -200,9 +213,6 @@ func (s *script) outputOf(c *shellCommand) (foreign string) {
 	}
 	return foreign
 }
-
-// shellPrefix matches the words that may come before a program.
-var shellPrefix = regexp.MustCompile(`^@?(sudo|env|\w+=.*)$`)
 
 func isShellPrefix(word string) bool { return shellPrefix.MatchString(word) }
 

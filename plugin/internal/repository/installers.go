@@ -40,8 +40,9 @@ var (
 
 	// onlyText matches a line that runs nothing.
 	onlyText = regexp.MustCompile(`^\s*(#|//|\*|::|(?i:rem|@?echo|printf|write-host)\s[^|;&]*$|(- )?(name|description|desc):)`)
-	// printer matches a command that only shows its arguments, even after a pattern of a case statement.
-	printer = regexp.MustCompile(`(?i)^(\S+\) )?@?(echo|print(f|ln)?|cat|write-\w+|rem|::|\*|log\w*|info|warn(ing)?|error|die|fail|fatal|usage|description)\b`)
+	// printer matches a command that runs none of its arguments, even after a pattern of a case statement.
+	printer = regexp.MustCompile(`(?i)^(\S+\) )?@?(echo|print(f|ln)?|cat|curl|grep|git commit|write-\w+|rem|::|\*|description` +
+		`|log|(log[_:]*)?(debug|info|warn(ing)?|error|die|fail|fatal|usage))([ (]|$)`)
 	// textField matches the fields of YAML whose values are for people.
 	textField = regexp.MustCompile(`(?i)^((display)?name|desc(ription)?|summary|title|message|msg|body|label|placeholder|help|text|notes?)$`)
 	// argumentsField matches those that may list the words of one command, with or without its program.
@@ -202,9 +203,7 @@ func (s *script) checkCommand(c *shellCommand) string {
 	s.noteEffects(c, arguments)
 	whole := strings.Join(c.words, " ")
 	if printer.MatchString(whole) && !runsInput(c) {
-		_, substitution, _ := strings.Cut(whole, "$(")
-		inside, _ := groupAt("(" + substitution + "\n")
-		return s.checkNested(inside, c.line)
+		return s.checkSubstitutions(whole, c.line)
 	}
 	reason := foreignIn(c.line, s.applied(c, arguments))
 	// Quotations and documents may be commands too, as for sh -c and ssh.
@@ -215,6 +214,15 @@ func (s *script) checkCommand(c *shellCommand) string {
 		return reason
 	}
 	return cmp.Or(reason, s.checkNested(c.document, c.line+1))
+}
+
+func (s *script) checkSubstitutions(text string, line int) (reason string) {
+	for start := strings.Index(text, "$("); start >= 0 && reason == ""; start = strings.Index(text, "$(") {
+		inside, length := groupAt(text[start+1:])
+		reason = s.checkNested(inside, line)
+		text = text[start+1+length:]
+	}
+	return reason
 }
 
 // runsInput reports whether the text that a command prints may be run: by the next command, or as a script that it writes.

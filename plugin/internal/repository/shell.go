@@ -36,6 +36,7 @@ type shellSplitter struct {
 	line     int
 	current  *shellCommand
 	awaited  []hereDocument
+	unclosed int // here-documents
 	commands []*shellCommand
 }
 
@@ -135,16 +136,26 @@ func (s *shellSplitter) endLine() {
 	s.endCommand(false)
 	s.current.beginsLine = s.current.previous == nil
 	for _, awaited := range s.awaited {
-		length := 0
-		for line := range strings.Lines(s.rest) {
-			if strings.TrimSpace(line) == awaited.delimiter {
-				awaited.command.document = s.take(length)
-				break
-			}
-			length += len(line)
-		}
+		awaited.command.document = s.linesUntil(awaited.delimiter)
 	}
 	s.awaited = nil
+}
+
+// linesUntil takes the text of a here-document. It takes nothing if the delimiter is missing, so that no command is lost.
+func (s *shellSplitter) linesUntil(delimiter string) string {
+	const mostUnclosed = 16 // each is searched for up to the end of the text
+	if s.unclosed == mostUnclosed {
+		return ""
+	}
+	length := 0
+	for line := range strings.Lines(s.rest) {
+		if strings.TrimSpace(line) == delimiter {
+			return s.take(length)
+		}
+		length += len(line)
+	}
+	s.unclosed++
+	return ""
 }
 
 // groupAt returns the length of the quotation or the bracket that begins a text, and what is inside. Any other character is a

@@ -9,6 +9,9 @@ import (
 // scriptHome stands in an expanded path for the directory of the script, or for the top of its repository.
 const scriptHome = "\x00"
 
+// mostExpansions is the number of steps after which a word is unknown, because a variable may refer to itself.
+const mostExpansions = 200
+
 var (
 	// shellVariable matches a variable of a shell, of Make, of GitHub Actions or of a template.
 	shellVariable = regexp.MustCompile(`\$?\{\{ *(?:env)?\.?([\w.]+) *\}\}|\$[{(]([\w.]+)(?:\[[@*0]\])?[})]|\$(\w+)`)
@@ -50,7 +53,7 @@ func (v shellVariables) learn(commands []*shellCommand) {
 }
 
 func (v shellVariables) add(name, value string) {
-	if !slices.Contains(v[name], value) {
+	if len(v[name]) < mostExpansions && !slices.Contains(v[name], value) {
 		v[name] = append(v[name], value)
 	}
 }
@@ -71,10 +74,10 @@ func (v shellVariables) valuesOf(name string) []string {
 
 // expand returns every text that a word may stand for. What is unknown stays as it is written, so no file has that name.
 func (v shellVariables) expand(word string) (texts []string) {
-	const mostSteps, mostBytes = 200, 4096 // a variable may refer to itself
+	const mostBytes = 4096
 	open := []string{word}
 	for step := 0; len(open) > 0; step++ {
-		if step == mostSteps || len(open[0]) > mostBytes {
+		if step == mostExpansions || len(open[0]) > mostBytes {
 			return []string{unquoted(word)}
 		}
 		text := unquoted(open[0])
