@@ -44,13 +44,15 @@ func programOf(word string) string {
 
 // subcommand finds a program that is followed by one of some verbs. Any words may come before it, as sudo and xargs do.
 func subcommand(arguments []string, isProgram func(word string) bool, verbs ...string) (verb string, rest []string) {
-	program := slices.IndexFunc(arguments, isProgram)
-	for i := program + 1; program >= 0 && i < len(arguments); i++ {
-		switch word := arguments[i]; {
-		case slices.Contains(verbs, word):
+	followsProgram := false
+	for i, word := range arguments {
+		switch {
+		case followsProgram && slices.Contains(verbs, word):
 			return word, arguments[i+1:]
-		case slices.Contains([]string{"exec", "plugin", "diff", "help"}, word) && !slices.ContainsFunc(arguments[i:], isProgram):
-			return "", nil
+		case slices.Contains([]string{"exec", "plugin", "diff", "help"}, word): // they have verbs of their own
+			followsProgram = false
+		case !followsProgram:
+			followsProgram = isProgram(word)
 		}
 	}
 	return "", nil
@@ -167,12 +169,13 @@ func (s *script) chart(arguments []string) string {
 
 // inputOf traces the standard input of a command.
 func (s *script) inputOf(c *shellCommand) string {
+	const longestPipeline = 16
 	switch {
 	case c.document != "":
 		return inlineManifests(c.document)
 	case c.input != "":
 		return s.filesOf(c.input)
-	case c.previous != nil:
+	case c.previous != nil && c.position <= longestPipeline:
 		return s.outputOf(c.previous)
 	}
 	return "its standard input"

@@ -95,7 +95,7 @@ func lineThatRuns(pattern *regexp.Regexp, text []byte) int {
 type script struct {
 	*repository
 	name      string
-	variables shellVariables
+	variables *shellVariables
 	homes     []string          // the directories in which it may be started
 	dirs      []string          // those in which it may be now; none after it has changed to an unknown one
 	written   map[string]string // by the files that it writes, what they have from outside the input
@@ -104,7 +104,8 @@ type script struct {
 
 func (r *repository) newScript(f *file) *script {
 	homes := []string{filepath.Dir(f.path), f.source.dir, cmp.Or(f.source.top, f.source.dir)}
-	return &script{repository: r, name: filepath.Base(f.path), variables: shellVariables{}, homes: homes, dirs: homes, written: map[string]string{}}
+	variables := &shellVariables{values: map[string][]string{}}
+	return &script{repository: r, name: filepath.Base(f.path), variables: variables, homes: homes, dirs: homes, written: map[string]string{}}
 }
 
 // check returns why the script is not counted, or "". So do the functions that it calls.

@@ -18,6 +18,7 @@ type shellCommand struct {
 	output     string   // the word after >
 	document   string   // a here-document or a here-string
 	previous   *shellCommand
+	position   int  // in its pipeline
 	isPiped    bool // another command reads its output
 }
 
@@ -128,6 +129,7 @@ func (s *shellSplitter) endCommand(isPiped bool) {
 	if isPiped {
 		ended.isPiped = true
 		s.current.previous = ended
+		s.current.position = ended.position + 1
 	}
 }
 

@@ -28,10 +28,13 @@ var (
 )
 
 // shellVariables has every value that a script gives each variable, wherever it does.
-type shellVariables map[string][]string
+type shellVariables struct {
+	values   map[string][]string
+	expanded int // bytes, of all words together
+}
 
 // learn adds the assignments among some commands.
-func (v shellVariables) learn(commands []*shellCommand) {
+func (v *shellVariables) learn(commands []*shellCommand) {
 	for _, c := range commands {
 		assignment := shellAssignment.FindStringSubmatch(strings.Join(c.words, " "))
 		loop := slices.Index(c.words, "for")
@@ -52,16 +55,16 @@ func (v shellVariables) learn(commands []*shellCommand) {
 	}
 }
 
-func (v shellVariables) add(name, value string) {
-	if len(v[name]) < mostExpansions && !slices.Contains(v[name], value) {
-		v[name] = append(v[name], value)
+func (v *shellVariables) add(name, value string) {
+	if len(v.values[name]) < mostExpansions && !slices.Contains(v.values[name], value) {
+		v.values[name] = append(v.values[name], value)
 	}
 }
 
-func (v shellVariables) valuesOf(name string) []string {
+func (v *shellVariables) valuesOf(name string) []string {
 	switch {
-	case v[name] != nil:
-		return v[name]
+	case v.values[name] != nil:
+		return v.values[name]
 	case name == "0", name == "BASH_SOURCE":
 		return []string{scriptHome + "/script"}
 	case strings.EqualFold(name, "pwd"):
@@ -73,15 +76,18 @@ func (v shellVariables) valuesOf(name string) []string {
 }
 
 // expand returns every text that a word may stand for. What is unknown stays as it is written, so no file has that name.
-func (v shellVariables) expand(word string) (texts []string) {
-	const mostBytes = 4096
+func (v *shellVariables) expand(word string) (texts []string) {
+	const mostBytes = 1 << 20
 	open := []string{word}
 	for step := 0; len(open) > 0; step++ {
-		if step == mostExpansions || len(open[0]) > mostBytes {
+		if step == mostExpansions || v.expanded > mostBytes {
 			return []string{unquoted(word)}
 		}
 		text := unquoted(open[0])
 		next := v.expandOnce(text)
+		for _, longer := range next {
+			v.expanded += len(longer)
+		}
 		if next == nil {
 			texts = append(texts, text)
 		}
@@ -91,7 +97,7 @@ func (v shellVariables) expand(word string) (texts []string) {
 }
 
 // expandOnce replaces one variable or substitution. It returns nil if none is known.
-func (v shellVariables) expandOnce(text string) (texts []string) {
+func (v *shellVariables) expandOnce(text string) (texts []string) {
 	if !strings.ContainsAny(text, "${`") {
 		return nil
 	}
@@ -118,7 +124,7 @@ func (v shellVariables) expandOnce(text string) (texts []string) {
 }
 
 // arguments returns the words of a command. A variable that stands for a program, a flag or several words is replaced by them.
-func (v shellVariables) arguments(c *shellCommand) (arguments []string) {
+func (v *shellVariables) arguments(c *shellCommand) (arguments []string) {
 	for _, word := range c.words {
 		plain, texts := unquoted(word), v.expand(word)
 		isSplit := plain == word || strings.HasSuffix(plain, "[@]}")
