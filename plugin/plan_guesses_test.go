@@ -76,7 +76,7 @@ func TestNoGuessDecidesAVerdictInSilence(t *testing.T) {
 		"cron-scaler":           {in("cron-scaler"), to200Nodes, plugin.ExitOK, 10, 10, ""},
 		"other-cluster-overlay": {in("other-cluster-overlay"), to200Nodes + " --choose DIR/web/overlays/shop", plugin.ExitOK, 8, 8, "storage/overlays/tools"},
 		"sync-hooks":            {in("sync-hooks"), to200Nodes, plugin.ExitOK, 88, 88, ""},
-		"same-either-way":       {in("same-either-way"), to200Nodes, plugin.ExitOK, 8, 8, "2 alternatives all together"},
+		"same-either-way":       {in("same-either-way"), to200Nodes, plugin.ExitOK, 8, 8, "2 alternatives together"},
 		"mirror-in-repository":  {in("mirror-in-repository"), to200Nodes, plugin.ExitUnknown, 0, 160, "hosts.toml. Add --mirror docker.io"},
 		"sidecar-first":         {in("sidecar-first"), " --nodes 150 --roll-out", plugin.ExitHold, 150, 150, ""},
 	})
@@ -93,7 +93,7 @@ func TestASelectorMayOrMayNotMatch(t *testing.T) {
 		"Linux":                {agent("nodeSelector: {kubernetes.io/os: linux}"), to200Nodes, plugin.ExitHold, 168, 168, ""},
 		"all but some nodes":   {agent(affinity("{matchExpressions: [{key: type, operator: NotIn, values: [fargate]}]}")), to200Nodes, plugin.ExitHold, 168, 168, ""},
 		"a pool":               {pool, to200Nodes, plugin.ExitUnknown, 8, 168, "8 to 168 pulls"},
-		"a pool that fits":     {pool, " --nodes 40 --grow-to 80", plugin.ExitOK, 2, 42, "The count is uncertain: 2 to 42"},
+		"a pool that fits":     {pool, " --nodes 40 --grow-to 80", plugin.ExitOK, 2, 42, "The count ranges from 2 to 42"},
 		"settled by name":      {pool, to200Nodes + " --assume agent=low --assume NodeSelectors=high", plugin.ExitOK, 8, 8, ""},
 		"with a mirror":        {map[string]string{"a.yaml": podsOf("DaemonSet", "agent", "", "nodeSelector: {pool: a},")}, to200Nodes + " --mirror docker.io", plugin.ExitOK, 0, 160, ""},
 		"a host name":          {agent("nodeSelector: {kubernetes.io/hostname: a}"), to200Nodes, plugin.ExitOK, 8, 8, ""},
@@ -116,7 +116,7 @@ func TestAnAutoscalerMayOrMayNotReachItsMaximum(t *testing.T) {
 	checkGuesses(t, map[string]guessCase{
 		"far above the growth": {hpa(2, 122), to200Nodes, plugin.ExitUnknown, 8, 120, "takes web to its maximum"},
 		"below the growth":     {hpa(2, 6), to200Nodes, plugin.ExitOK, 4, 4, ""},
-		"too much either way":     {plus(hpa(2, 62), "a.yaml", podsOf("DaemonSet", "a", "", "")), to200Nodes, plugin.ExitHold, 168, 220, "The count is uncertain"},
+		"too much either way":  {plus(hpa(2, 62), "a.yaml", podsOf("DaemonSet", "a", "", "")), to200Nodes, plugin.ExitHold, 168, 220, "The count ranges from 168 to 220"},
 		"only schedules":       {keda(cron), to200Nodes, plugin.ExitOK, 5, 5, ""},
 		"a further trigger":    {keda(cron + ", {type: kafka}"), to200Nodes, plugin.ExitUnknown, 8, 120, "AutoscalerMaximum"},
 	})
@@ -166,17 +166,22 @@ func TestAlternativesNeedAChoiceOnlyIfItMatters(t *testing.T) {
 			"envs/west/web.yaml": podsOf("Deployment", "web", fmt.Sprint("replicas: ", west, ","), ""),
 		}
 	}
+	copies := map[string]string{
+		"new/web.yaml": podsOf("Deployment", "web", "replicas: 16,", ""),
+		"old/web.yaml": strings.Replace(podsOf("Deployment", "web", "replicas: 15,", ""), "acme/web", "acme/site", 1),
+	}
 	overlays := archived(t, "guesses", "other-cluster-overlay")
 	lone := plus(overlays, "web/overlays/blog/kustomization.yaml", overlays["web/overlays/tools/kustomization.yaml"])
 	delete(lone, "web/overlays/tools/kustomization.yaml")
 	checkGuesses(t, map[string]guessCase{
-		"one is too large":      {sizes(2, 30), to200Nodes, plugin.ExitUnknown, 8, 128, "Add --choose"},
-		"only both together":    {sizes(15, 15), to200Nodes, plugin.ExitUnknown, 60, 120, "which alternative"},
-		"both are too large":    {sizes(26, 30), to200Nodes, plugin.ExitHold, 104, 120, "those of DIR/envs/west"},
-		"accepted":              {plus(sizes(26, 30), "a.yaml", podsOf("Deployment", "a", "", "")), to200Nodes + " --accept Alternatives", plugin.ExitOK, 4, 4, ""},
-		"an overlay of one":     {overlays, to200Nodes, plugin.ExitUnknown, 8, 176, "Add --choose"},
-		"that one is chosen":    {overlays, to200Nodes + " --choose DIR/web/overlays/tools", plugin.ExitHold, 168, 168, ""},
-		"it has no known rival": {lone, to200Nodes + " --choose DIR/web/overlays/shop", plugin.ExitUnknown, 8, 168, "overlay DIR/storage/overlays/tools"},
+		"one is too large":         {sizes(2, 30), to200Nodes, plugin.ExitUnknown, 8, 128, "Add --choose"},
+		"only both together":       {sizes(15, 15), to200Nodes, plugin.ExitUnknown, 60, 120, "which alternative"},
+		"both are too large":       {sizes(26, 30), to200Nodes, plugin.ExitHold, 104, 120, "those of DIR/envs/west"},
+		"accepted":                 {plus(sizes(26, 30), "a.yaml", podsOf("Deployment", "a", "", "")), to200Nodes + " --accept Alternatives", plugin.ExitOK, 4, 4, ""},
+		"copies with other images": {copies, to200Nodes, plugin.ExitUnknown, 60, 124, "workloads of one name"},
+		"an overlay of one":        {overlays, to200Nodes, plugin.ExitUnknown, 8, 176, "Add --choose"},
+		"that one is chosen":       {overlays, to200Nodes + " --choose DIR/web/overlays/tools", plugin.ExitHold, 168, 168, ""},
+		"it has no known rival":    {lone, to200Nodes + " --choose DIR/web/overlays/shop", plugin.ExitUnknown, 8, 168, "overlay DIR/storage/overlays/tools"},
 	})
 }
 

@@ -146,7 +146,7 @@ func TestRepositoriesThatOnceGotAWrongAnswer(t *testing.T) {
 		{name: "scale-up/unused-base", flags: "-f DIR --choose DIR/overlays/prod", code: ok, pulls: 8},
 		{name: "scale-up/patched-remote", code: short, pulls: 160, codes: "RemoteSources"},
 		{name: "scale-up/other-cluster", flags: "-f DIR --choose DIR/clusters/prod", code: ok, pulls: 8},
-		{name: "scale-up/no-daemonset", code: short, pulls: 160, says: "none of the input's 2 alternatives"},
+		{name: "scale-up/no-daemonset", code: short, pulls: 160, says: "the same for 2 alternatives"},
 		{name: "scale-up/no-daemonset", flags: "-f DIR --choose DIR/overlays/staging", code: short, pulls: 160},
 		{name: "scale-up/secrets", code: ok, pulls: 8},
 		{name: "scale-up/podless-kind", code: ok, pulls: 8},

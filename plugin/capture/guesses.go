@@ -1,9 +1,14 @@
 package capture
 
 import (
+	"cmp"
 	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/pullpace/pace/internal/kube/inspect"
+	kubeworkload "github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/plugin/internal/guess"
 	"github.com/pullpace/pace/plugin/internal/manifest"
@@ -60,6 +65,33 @@ func (s *capture) dropOtherOverlays() {
 			delete(s.workloads, w.owner)
 		}
 	}
+}
+
+// dropNamesakes keeps, in the low reading, only the smallest of the workloads that have one name and no namespace. They may be installed
+// into different namespaces, or be variants of which one replaces the other.
+func (s *capture) dropNamesakes() {
+	if len(s.namesakes) == 0 {
+		return
+	}
+	all := view.Where(s.sortedWorkloads(), func(w *workload) bool { return w.writtenAs.Name != "" })
+	slices.SortStableFunc(all, func(a, b *workload) int {
+		return cmp.Or(max(a.replicas, a.maximum)-max(b.replicas, b.maximum), len(a.pulls)-len(b.pulls), cmp.Compare(imagesOf(a), imagesOf(b)))
+	})
+	kept := sets.New[kubeworkload.Owner]()
+	for _, w := range all {
+		g := guess.Guess{Code: guess.Namesakes, Subject: w.name, Workload: w.name}
+		if kept.Has(w.writtenAs) && s.decide(g, guess.High, w.writtenAs.Name).Side == guess.Low {
+			delete(s.workloads, w.owner)
+		}
+		kept.Insert(w.writtenAs)
+	}
+}
+
+// imagesOf returns the images of a workload as a text that does not depend on the order of its containers.
+func imagesOf(w *workload) string {
+	images := view.Each(w.pulls, func(p inspect.Pull) string { return string(p.Image) })
+	slices.Sort(images)
+	return strings.Join(images, " ")
 }
 
 // withSetups returns the plan with, in the low reading, the mirrors and the logins which the files set up. Files do not show that

@@ -66,6 +66,7 @@ func DraftManifests(m Manifests, name string, names Names, plan Plan) (*draft.Sc
 		s.suspendJobs()
 		s.dropOtherOverlays()
 		s.dropDaemonSetsOfOtherNodes()
+		s.dropNamesakes()
 		s.dropUnusedImages()
 		s.stopIdleHooks()
 		s.assumeOperators(m.Files)
@@ -147,6 +148,9 @@ func (s *capture) declare(w manifest.Workload, namespace string) {
 		added.maximum = max(added.maximum, int(w.Most))
 	}
 	added.overlay = w.Overlay
+	if d.Namespace == "" && d.GenerateName == "" && w.Object != nil { // a custom resource has one name for all its pods
+		added.writtenAs = kubeworkload.Owner{Kind: d.Kind, Name: name}
+	}
 	if added.kind() == jobKind || owner.Kind == podKind { // any other hook stays once it is created
 		added.hook = hookOf(d.Annotations)
 	}

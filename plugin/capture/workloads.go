@@ -30,13 +30,15 @@ type workload struct {
 	maximum  int       // what an autoscaler in the manifests takes it to in a scale-up; 0: none
 	ceiling  int       // an autoscaler lets it grow no further; 0: none
 	scaled   *podRange // how many pods an autoscaler in the manifests allows, or nil
-	hook     hook
-	overlay  string         // see manifest.Workload.Overlay
-	batch    bool           // its pods start during every event, up to the maximum
-	observed bool           // sample is a pod that runs, and not a template
-	sample   *corev1.Pod    // the newest pod; its images and settings stand for all
-	pulls    []inspect.Pull // of sample
-	pools    sets.Set[string]
+	// writtenAs is the owner under the name in its manifest, if that has no namespace. Another workload may have it too.
+	writtenAs kubeworkload.Owner
+	hook      hook
+	overlay   string         // see manifest.Workload.Overlay
+	batch     bool           // its pods start during every event, up to the maximum
+	observed  bool           // sample is a pod that runs, and not a template
+	sample    *corev1.Pod    // the newest pod; its images and settings stand for all
+	pulls     []inspect.Pull // of sample
+	pools     sets.Set[string]
 }
 
 // kind returns the kind whose rules the workload follows. All batch work is like a Job.

@@ -153,14 +153,14 @@ func (r Result) agreement() (sentences []string) {
 	alternatives := countOf(int64(both.Alternatives), "alternative")
 	switch {
 	case both.Alternatives > 0 && r.finds(Hold):
-		sentences = append(sentences, "That is with the input's "+alternatives+" all together.")
+		sentences = append(sentences, "The count has "+alternatives+" together, among which you have not chosen.")
 	case both.Alternatives > 0 && r.finds(DoNotHold):
-		sentences = append(sentences, "They hold with none of the input's "+alternatives+", and the figures are those of "+both.Shown+".")
+		sentences = append(sentences, "The verdict is the same for "+alternatives+", and the figures are those of "+both.Shown+".")
 	}
 	if 5*(both.High.Pulls-both.Low.Pulls) <= both.Low.Pulls {
 		return sentences
 	}
-	return append(sentences, "The count is uncertain: "+both.counts()+", which "+both.dependence()+".")
+	return append(sentences, "The count ranges from "+both.counts()+", and "+both.dependence()+".")
 }
 
 // countSetUpFirst replaces advice for pulls that hold, if the input sets up a remedy that the figures leave out.

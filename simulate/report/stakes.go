@@ -29,6 +29,7 @@ func stakes() []stake {
 		{code: "RepositoryLogin", mayHurt: true, mayHelp: true},
 		{code: "NodeSelectors", hasReadings: true},
 		{code: "OtherOverlays", hasReadings: true},
+		{code: "Namesakes", hasReadings: true},
 		{code: "AutoscalerMaximum", hasReadings: true},
 		{code: "RenewedContainers", hasReadings: true},
 		{code: "Hooks", hasReadings: true},

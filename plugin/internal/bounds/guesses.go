@@ -23,7 +23,7 @@ func compared(source *importer.Source, low, high *Reading) *report.Readings {
 	stakes := stakesOf(both.Registry, low, high)
 	unexplained := gap
 	for _, wording := range guess.Wordings() {
-		if wording.Code == guess.OtherOverlays && len(source.Alternatives) > 0 { // the choice may settle that too
+		if high.Source == source.Together && (wording.Code == guess.OtherOverlays || wording.Code == guess.Namesakes) { // a choice may settle these
 			continue
 		}
 		open := view.Where(high.Draft.Guesses, func(g guess.Guess) bool { return g.Code == wording.Code && isOpen(g) })

@@ -15,6 +15,7 @@ const (
 	Alternatives      Code = "Alternatives"
 	AutoscalerMaximum Code = "AutoscalerMaximum"
 	Hooks             Code = "Hooks"
+	Namesakes         Code = "Namesakes"
 	NodeSelectors     Code = "NodeSelectors"
 	OtherOverlays     Code = "OtherOverlays"
 	RenewedContainers Code = "RenewedContainers"

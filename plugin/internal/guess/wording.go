@@ -60,6 +60,12 @@ func Wordings() []Wording {
 		Low:  "The cluster is assumed not to run %s whose path names another cluster.",
 		High: "The cluster is assumed to run %s whose path may name another cluster.",
 	}, {
+		Code: Namesakes, Noun: "workload",
+		Question: "whether workloads of one name run side by side (%s)",
+		IfLow:    "if they are copies", IfHigh: "if each has its own namespace",
+		Low:  "The scenario leaves out %s for which another without a namespace has the same name.",
+		High: "A namespace of its own is assumed for %s for which another without a namespace has the same name.",
+	}, {
 		Code: AutoscalerMaximum, Noun: "workload",
 		Question: "whether an autoscaler takes %s to its maximum",
 		IfLow:    "if the pods grow only with the nodes", IfHigh: "if it does",
