@@ -119,7 +119,7 @@ func TestRepositoriesThatOnceGotAWrongAnswer(t *testing.T) {
 		{name: "rollout/values-overlooked", flags: "-f DIR --choose DIR/chart/prod.yaml", code: short, pulls: 152},
 		{name: "rollout/argo-variable", code: short, pulls: 132},
 		{name: "rollout/failed-output", code: unknown, pulls: 2, codes: "FailedCommands", says: "line 1 of .*agents.yaml"},
-		{name: "rollout/other-installer", code: unknown, pulls: 2, codes: "UnreadFiles", says: "install.sh: installs workloads"},
+		{name: "rollout/other-installer", code: unknown, pulls: 2, codes: "UnreadFiles", says: "install.sh: applies vendor/agent in line 2"},
 		{name: "rollout/built-in-refused", code: ok, pulls: 2},
 		{name: "rollout/address-as-image", code: ok, pulls: 2},
 		{name: "rollout/command-fails", code: unknown, pulls: 4, codes: "MisnamedKustomizations", says: "Rename the file to kustomization.yaml"},

@@ -79,7 +79,7 @@ func (s *capture) dropNamesakes() {
 	})
 	kept := sets.New[kubeworkload.Owner]()
 	for _, w := range all {
-		g := guess.Guess{Code: guess.Namesakes, Subject: w.name, Workload: w.name}
+		g := guess.Guess{Code: guess.Namesakes, Subject: s.names.called("workload", w.writtenAs.Name), Workload: w.name}
 		if kept.Has(w.writtenAs) && s.decide(g, guess.High, w.writtenAs.Name).Side == guess.Low {
 			delete(s.workloads, w.owner)
 		}
@@ -100,8 +100,7 @@ func (s *capture) withSetups(setups []manifest.Setup) Plan {
 	plan := s.plan
 	plan.Mirrors = slices.Clone(plan.Mirrors)
 	for _, host := range s.hosts() {
-		mayFail := len(s.rateLimitOf(host).limiters) > 0 || slices.Contains(s.plan.Outages, host)
-		if !mayFail || slices.Contains(s.plan.Mirrors, host) {
+		if slices.Contains(s.plan.Mirrors, host) {
 			continue
 		}
 		for _, setup := range setups {

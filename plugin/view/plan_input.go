@@ -27,7 +27,7 @@ func (p *page) alternatives(all []report.Alternative) {
 
 // settlements adds the commands that settle the guess which matters most, if the verdict depends on guesses.
 func (p *page) settlements(readings *report.Readings) {
-	if !readings.Disagree() || len(readings.Guesses) == 0 {
+	if !readings.Disagree() {
 		return
 	}
 	for i, s := range readings.Guesses[0].Settlements {

@@ -164,14 +164,15 @@ func (r Result) PlanShowsTrials() bool {
 
 // completeFirst puts the way to a complete scenario before any remedy.
 func (p *Plan) completeFirst() {
-	p.DoFirst = "Add what is not counted to the scenario."
-	if p.Readings.Disagree() && len(p.Readings.Guesses) > 0 && len(p.Readings.Guesses[0].Settlements) > 0 {
-		isFirst := func(a Assumption) bool { return a.Code == p.Readings.Guesses[0].Code }
-		if p.Missing = slices.DeleteFunc(p.Missing, isFirst); len(p.Missing) == 0 || p.Missing[0].Code != "Alternatives" && p.Readings.has(p.Missing[0].Code) {
-			p.DoFirst = "Settle the guess with one of these commands."
+	if p.Readings.Disagree() && len(p.Readings.Guesses[0].Settlements) > 0 {
+		told := p.Readings.Guesses[0].Code // by the summary
+		p.Missing = slices.DeleteFunc(p.Missing, func(a Assumption) bool { return a.Code == told })
+		if !slices.ContainsFunc(p.Missing, func(a Assumption) bool { return !p.Readings.has(a.Code) }) {
+			p.DoFirst = "Settle the guess with one of those flags."
 			return
 		}
 	}
+	p.DoFirst = "Add what is not counted to the scenario."
 	if i := slices.IndexFunc(p.Missing, func(a Assumption) bool { return a.Action != "" }); i >= 0 {
 		first := &p.Missing[i]
 		p.DoFirst = first.Action

@@ -83,7 +83,7 @@ func NewReadings(low, high *Verdict) *Readings {
 
 // Disagree reports whether the pulls hold in one reading and not in the other. It is false without readings.
 func (r *Readings) Disagree() bool {
-	return r != nil && r.Low.Result != DoNotHold && r.High.Result == DoNotHold
+	return r != nil && len(r.Guesses) > 0 && r.Low.Result != DoNotHold && r.High.Result == DoNotHold
 }
 
 // NeedsNoChoice reports whether every alternative of the input has the same verdict.
@@ -98,7 +98,7 @@ func (g Guess) Flags() string {
 		texts = append(texts, s.Flag+" "+s.If)
 	}
 	if len(texts) == 0 {
-		return "--choose"
+		return "--choose to name it"
 	}
 	last := len(texts) - 1
 	return strings.Join(texts[:last], ", ") + ", or " + texts[last]
@@ -121,9 +121,7 @@ func (r Result) disagreement() (headline string, sentences []string) {
 	} else {
 		headline += "the event needs " + both.counts() + ", and in the worse case " + both.high.shortage() + "."
 	}
-	if len(both.Guesses) > 0 {
-		sentences = []string{"That " + both.dependence() + ".", "Add " + both.Guesses[0].Flags() + "."}
-	}
+	sentences = []string{"That " + both.dependence() + ".", "Add " + both.Guesses[0].Flags() + "."}
 	if slices.ContainsFunc(r.Missing(), func(a Assumption) bool { return !both.has(a.Code) }) {
 		sentences = append(sentences, mayNeedMore)
 	}

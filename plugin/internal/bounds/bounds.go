@@ -12,6 +12,7 @@ import (
 	"github.com/pullpace/pace/plugin/internal/guess"
 	"github.com/pullpace/pace/plugin/internal/importer"
 	"github.com/pullpace/pace/plugin/internal/simulation"
+	"github.com/pullpace/pace/simulate"
 	"github.com/pullpace/pace/simulate/report"
 )
 
@@ -30,6 +31,9 @@ func read(source *importer.Source, plan capture.Plan, side guess.Side) (*Reading
 	return &Reading{Source: source, Plan: plan, Draft: drafted}, err
 }
 
+// farLoad is the load up to which no other seed makes the pulls fail, so that one run is enough.
+const farLoad = 0.5
+
 func judged(ctx context.Context, source *importer.Source, plan capture.Plan, side guess.Side) (*Reading, error) {
 	r, err := read(source, plan, side)
 	if err != nil {
@@ -39,7 +43,10 @@ func judged(ctx context.Context, source *importer.Source, plan capture.Plan, sid
 	if err != nil {
 		return nil, err
 	}
-	result, err := simulation.Judge(ctx, sc)
+	result, err := simulation.Judge(ctx, sc, 1)
+	if err == nil && result.Verdict.Result != report.DoNotHold && result.Verdict.Load() > farLoad {
+		result, err = simulation.Judge(ctx, sc, simulate.PlanSeeds)
+	}
 	r.verdict = result.Verdict
 	return r, err
 }

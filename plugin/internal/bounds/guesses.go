@@ -19,32 +19,31 @@ import (
 // compared returns the figures of two readings, and the guesses that they differ by, first the one with most pulls at stake.
 func compared(source *importer.Source, low, high *Reading) *report.Readings {
 	both := report.NewReadings(low.verdict, high.verdict)
-	gap := both.High.Pulls - both.Low.Pulls
 	stakes := stakesOf(both.Registry, low, high)
-	unexplained := gap
+	stakeOf := func(g guess.Guess) int64 {
+		if g.Workload == "" && g.Registry == high.busiestHost() { // a mirror or a paid plan lifts the whole limit
+			return both.High.Pulls
+		}
+		return stakes[g.Workload]
+	}
+	unexplained := both.High.Pulls - both.Low.Pulls
 	for _, wording := range guess.Wordings() {
 		if high.Source == source.Together && (wording.Code == guess.OtherOverlays || wording.Code == guess.Namesakes) { // a choice may settle these
 			continue
 		}
 		open := view.Where(high.Draft.Guesses, func(g guess.Guess) bool { return g.Code == wording.Code && isOpen(g) })
-		bySubject := map[string]int64{}
-		var pulls int64
-		for _, g := range open {
-			switch {
-			case g.Workload != "":
-				bySubject[g.Subject] += stakes[g.Workload]
-				pulls += stakes[g.Workload]
-				unexplained -= stakes[g.Workload]
-			case g.Registry == high.busiestHost(): // a mirror or a paid plan lifts the whole limit
-				bySubject[g.Subject] = both.High.Pulls
-				pulls = both.High.Pulls
-			}
+		if len(open) == 0 {
+			continue
 		}
-		maps.DeleteFunc(bySubject, func(_ string, pulls int64) bool { return pulls == 0 && gap > 0 })
-		if len(bySubject) > 0 {
-			subjects := slices.SortedFunc(maps.Keys(bySubject), func(a, b string) int { return cmp.Or(cmp.Compare(bySubject[b], bySubject[a]), cmp.Compare(a, b)) })
-			both.Guesses = append(both.Guesses, guessOf(wording, subjects, pulls, flagsOf(wording, high)))
+		subjects, pulls := ranked(open, stakeOf)
+		g := guessOf(wording, subjects, min(pulls, both.High.Pulls), flagsOf(wording, high))
+		if !g.IsRemedy {
+			unexplained -= g.Pulls
 		}
+		both.Guesses = append(both.Guesses, g)
+	}
+	if matter := view.Where(both.Guesses, func(g report.Guess) bool { return g.Pulls > 0 }); len(matter) > 0 {
+		both.Guesses = matter
 	}
 	if len(source.Alternatives) > 0 {
 		names := view.Each(source.Alternatives, func(s *importer.Source) string { return s.Choice })
@@ -54,6 +53,18 @@ func compared(source *importer.Source, low, high *Reading) *report.Readings {
 	}
 	slices.SortStableFunc(both.Guesses, func(a, b report.Guess) int { return cmp.Compare(b.Pulls, a.Pulls) })
 	return both
+}
+
+// ranked returns the subjects of some guesses by the pulls at stake, and the sum of those. Subjects without any are left out, unless
+// none has any.
+func ranked(guesses []guess.Guess, stakeOf func(guess.Guess) int64) (subjects []string, sum int64) {
+	pulls := map[string]int64{}
+	for _, g := range guesses {
+		pulls[g.Subject] += stakeOf(g)
+		sum += stakeOf(g)
+	}
+	maps.DeleteFunc(pulls, func(_ string, stake int64) bool { return stake == 0 && sum > 0 })
+	return slices.SortedFunc(maps.Keys(pulls), func(a, b string) int { return cmp.Or(cmp.Compare(pulls[b], pulls[a]), cmp.Compare(a, b)) }), sum
 }
 
 // stakesOf returns how many more pulls each workload has in the high reading, from a registry or else from all.
@@ -70,13 +81,16 @@ func stakesOf(registry string, low, high *Reading) map[string]int64 {
 	return stakes
 }
 
-// busiestHost returns the registry that is down, or else the one whose quota is tightest, as flags name it.
+// busiestHost returns the registry that is down, or else the one with the tightest quota or the most pulls, as flags name it.
 func (r *Reading) busiestHost() string {
 	name := ""
-	if v := r.verdict; len(v.Outages) > 0 {
+	switch v := r.verdict; {
+	case len(v.Outages) > 0:
 		name = v.Outages[0]
-	} else if len(v.Quotas) > 0 {
+	case len(v.Quotas) > 0:
 		name = v.Quotas[0].Registry
+	case len(v.Run.Sources) > 0:
+		name = v.Run.Sources[0].Registry
 	}
 	return strings.Replace(name, "Docker Hub", "docker.io", 1)
 }

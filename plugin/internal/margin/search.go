@@ -11,6 +11,7 @@ import (
 	"github.com/pullpace/pace/plugin/capture"
 	"github.com/pullpace/pace/plugin/internal/importer"
 	"github.com/pullpace/pace/plugin/internal/simulation"
+	"github.com/pullpace/pace/simulate"
 	"github.com/pullpace/pace/simulate/report"
 	"github.com/pullpace/pace/simulate/scenario"
 )
@@ -141,7 +142,7 @@ func judge(ctx context.Context, spent *effort.Meter, imported func() (*scenario.
 	if err != nil {
 		return nil, err
 	}
-	result, err := simulation.Judge(ctx, sc)
+	result, err := simulation.Judge(ctx, sc, simulate.PlanSeeds)
 	if err != nil {
 		return nil, err
 	}

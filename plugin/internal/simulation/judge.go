@@ -9,9 +9,9 @@ import (
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
-// Judge returns a result that has only the verdict which `plan` would give. It takes the other policies from the scenario.
-func Judge(ctx context.Context, sc *scenario.Scenario) (report.Result, error) {
+// Judge returns a result that has only the verdict, with a number of seeds. It takes the other policies from the scenario.
+func Judge(ctx context.Context, sc *scenario.Scenario, seeds int) (report.Result, error) {
 	sc.Spec.Policies = view.Where(sc.Spec.Policies, func(p scenario.Policy) bool { return p.Unpaced != nil })
 	sc.Spec.Goals = nil
-	return simulate.Run(ctx, sc, simulate.Options{Verdict: true, Seeds: simulate.PlanSeeds})
+	return simulate.Run(ctx, sc, simulate.Options{Verdict: true, Seeds: seeds})
 }
