@@ -99,6 +99,8 @@ func TestASelectorMayOrMayNotMatch(t *testing.T) {
 		"a host name":          {agent("nodeSelector: {kubernetes.io/hostname: a}"), to200Nodes, plugin.ExitOK, 8, 8, ""},
 		"a field":              {agent(affinity("{matchFields: [{key: metadata.name, operator: In, values: [a]}]}")), to200Nodes, plugin.ExitOK, 8, 8, ""},
 		"a pinned Deployment":  {besideWeb(podsOf("Deployment", "db", "replicas: 40,", "nodeName: a,")), to200Nodes, plugin.ExitOK, 8, 8, ""},
+		"a single pod":         {besideWeb(podsOf("Deployment", "db", "", "nodeSelector: {disk: a},")), to200Nodes, plugin.ExitOK, 8, 12, "node selector of db"},
+		"pods in a pool":       {besideWeb(podsOf("Deployment", "db", "replicas: 30,", "nodeSelector: {pool: a},")), to200Nodes, plugin.ExitHold, 128, 128, ""},
 		"Windows in a rollout": {agent("os: {name: windows}"), " --nodes 150 --roll-out", plugin.ExitUnknown, 2, 152, "agent"},
 		"accepted":             {agent("os: {name: windows}"), " --nodes 150 --roll-out --accept DaemonSetsOfOtherNodes", plugin.ExitOK, 2, 2, "The counted pulls hold"},
 	})
@@ -208,6 +210,7 @@ func TestWhatTheInputSetsUpIsNotAdvisedAgain(t *testing.T) {
 	const login = "---\n{apiVersion: v1, kind: Secret, metadata: {name: hub}, type: kubernetes.io/dockerconfigjson, " +
 		`stringData: {.dockerconfigjson: '{"auths": {"https://index.docker.io/v1/": {"auth": "RVhBTVBMRQ=="}}}'}}`
 	guessCase{besideWeb(podsOf("DaemonSet", "agent", "", "") + login), to200Nodes, plugin.ExitUnknown, 0, 168, "Add --login for a free account, --login=paid"}.check(t)
+	guessCase{besideWeb(podsOf("DaemonSet", "agent", "", "imagePullSecrets: [{name: a}],")), to200Nodes, plugin.ExitUnknown, 0, 168, "set up in Secret/a"}.check(t)
 
 	// The pulls fail at ECR Public, with the mirror of Docker Hub or without it.
 	p := plannerOf(t, plus(archived(t, "guesses", "mirror-in-repository"), "cni.yaml", daemonSetOf("cni", "public.ecr.aws/acme/cni:1")))

@@ -54,6 +54,9 @@ func (s *capture) grow() error {
 			replicas = most
 			limited = append(limited, w.name+": "+why)
 		}
+		if replicas > w.replicas && mayBeTiedToANode(w) && s.decideFor(w, guess.NodeSelectors, guess.High).Side == guess.Low {
+			replicas = w.replicas
+		}
 		replicas = s.autoscaled(w, replicas, from, to)
 		if w.owner.Kind != daemonSetKind {
 			before += w.replicas

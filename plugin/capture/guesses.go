@@ -97,6 +97,8 @@ func imagesOf(w *workload) string {
 // withSetups returns the plan with, in the low reading, the mirrors and the logins which the files set up. Files do not show that
 // every node uses them. Nor do they show the plan of an account, so the low reading has one without a rate limit.
 func (s *capture) withSetups(setups []manifest.Setup) Plan {
+	isAnonymous := !s.logsIn(core.DockerHub)
+	setups = slices.Concat(setups, s.loginsOfPods())
 	plan := s.plan
 	plan.Mirrors = slices.Clone(plan.Mirrors)
 	for _, host := range s.hosts() {
@@ -112,7 +114,7 @@ func (s *capture) withSetups(setups []manifest.Setup) Plan {
 				if s.decide(g, guess.High).Side == guess.Low {
 					plan.Mirrors = view.AppendNew(plan.Mirrors, host)
 				}
-			case host == core.DockerHub && s.plan.Login == "":
+			case host == core.DockerHub && isAnonymous:
 				g.Code = guess.RepositoryLogin
 				if s.decide(g, guess.High).Side == guess.Low {
 					plan.Login = PaidLogin
@@ -121,4 +123,20 @@ func (s *capture) withSetups(setups []manifest.Setup) Plan {
 		}
 	}
 	return plan
+}
+
+// loginsOfPods returns the pull secrets that are likely to be for Docker Hub: by their names, or because a pod pulls from nowhere else.
+func (s *capture) loginsOfPods() (setups []manifest.Setup) {
+	for _, w := range s.sortedWorkloads() {
+		fromHub := len(view.Where(w.pulls, func(p inspect.Pull) bool { return p.Host == core.DockerHub }))
+		if fromHub == 0 || !s.mayLogIn(w, core.DockerHub) {
+			continue
+		}
+		for _, secret := range s.pullSecretsOf(w) {
+			if fromHub == len(w.pulls) || manifest.NamesDockerHub(secret.Name) {
+				setups = view.AppendNew(setups, manifest.Setup{Kind: manifest.Login, Registry: core.DockerHub, Source: "Secret/" + secret.Name})
+			}
+		}
+	}
+	return setups
 }

@@ -88,6 +88,12 @@ func needsLabels(spec *corev1.PodSpec) bool {
 	return alwaysRequires(spec, func(r corev1.NodeSelectorRequirement) bool { return !isCertain(r) })
 }
 
+// mayBeTiedToANode reports whether a workload of manifests is a single pod with a selector, as for a node with a local disk. A workload
+// with more pods or with an autoscaler is meant to grow, wherever it runs.
+func mayBeTiedToANode(w *workload) bool {
+	return !w.observed && !w.batch && w.scaled == nil && w.replicas == 1 && w.owner.Kind != daemonSetKind && needsLabels(&w.sample.Spec)
+}
+
 // requiredTerms returns the alternatives of a pod's required node affinity.
 func requiredTerms(spec *corev1.PodSpec) []corev1.NodeSelectorTerm {
 	affinity := ptr.Deref(ptr.Deref(spec.Affinity, corev1.Affinity{}).NodeAffinity, corev1.NodeAffinity{})

@@ -48,7 +48,7 @@ func Wordings() []Wording {
 		Low:  "As with --login=paid, the pulls are assumed to use the credentials that are set up in %s.",
 		High: "Credentials are set up in %s, but are not counted without --login.",
 	}, {
-		Code: NodeSelectors, Noun: "DaemonSet",
+		Code: NodeSelectors, Noun: "workload",
 		Question: "whether the nodes match the node selector of %s",
 		IfLow:    "if they do not", IfHigh: "if they do",
 		Low:  "No node is assumed to match the node selector or affinity of %s.",
@@ -68,7 +68,7 @@ func Wordings() []Wording {
 	}, {
 		Code: AutoscalerMaximum, Noun: "workload",
 		Question: "whether an autoscaler takes %s to its maximum",
-		IfLow:    "if the pods grow only with the nodes", IfHigh: "if it does",
+		IfLow:    "if it does not", IfHigh: "if it does",
 		Low:  "An autoscaler is assumed to stay at its minimum, or to add pods only in proportion to the nodes, for %s.",
 		High: "An autoscaler is assumed to ask for its maximum at once for %s, whatever its metrics and its behavior.",
 	}, {

@@ -65,6 +65,9 @@ var (
 	namesHub       = regexp.MustCompile(`(?i)docker[-_.]?(hub|io)`)
 )
 
+// NamesDockerHub reports whether a name such as that of a Secret speaks of Docker Hub.
+func NamesDockerHub(name string) bool { return namesHub.MatchString(name) }
+
 func hubLogin() Setup { return Setup{Kind: Login, Registry: core.DockerHub} }
 
 // SetupsIn returns the setups in a text of any format, without their Source. path is that of its file, if it has one.
