@@ -159,7 +159,8 @@ func (o *planOptions) run(ctx context.Context) error {
 // pickReading compares the low and the high reading of the input, if it leaves anything open.
 func (o *planOptions) pickReading(ctx context.Context, source *importer.Source) error {
 	high, hasLow, err := bounds.High(source, o.Plan)
-	if o.shown = high; !hasLow {
+	o.shown = high
+	if !hasLow {
 		return err
 	}
 	if _, err := high.Draft.Decode(); err != nil {

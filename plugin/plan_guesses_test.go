@@ -168,6 +168,8 @@ func TestAlternativesNeedAChoiceOnlyIfItMatters(t *testing.T) {
 			"envs/west/web.yaml": podsOf("Deployment", "web", fmt.Sprint("replicas: ", west, ","), ""),
 		}
 	}
+	invalid := plus(sizes(2, 2), "envs/west/job.yaml", objectOf("batch/v1", "CronJob",
+		"spec: {schedule: never, jobTemplate: {spec: {template: {spec: {containers: [{name: c, image: 'acme/job:1'}]}}}}}"))
 	copies := map[string]string{
 		"new/web.yaml": podsOf("Deployment", "web", "replicas: 16,", ""),
 		"old/web.yaml": strings.Replace(podsOf("Deployment", "web", "replicas: 15,", ""), "acme/web", "acme/site", 1),
@@ -181,6 +183,7 @@ func TestAlternativesNeedAChoiceOnlyIfItMatters(t *testing.T) {
 		"both are too large":       {sizes(26, 30), to200Nodes, plugin.ExitHold, 104, 120, "those of DIR/envs/west"},
 		"accepted":                 {plus(sizes(26, 30), "a.yaml", podsOf("Deployment", "a", "", "")), to200Nodes + " --accept Alternatives", plugin.ExitOK, 4, 4, ""},
 		"copies with other images": {copies, to200Nodes, plugin.ExitUnknown, 60, 124, "workloads of one name"},
+		"one cannot be simulated":  {invalid, to200Nodes, plugin.ExitUnknown, 0, 0, "not everything is counted"},
 		"an overlay of one":        {overlays, to200Nodes, plugin.ExitUnknown, 8, 176, "Add --choose"},
 		"that one is chosen":       {overlays, to200Nodes + " --choose DIR/web/overlays/tools", plugin.ExitHold, 168, 168, ""},
 		"it has no known rival":    {lone, to200Nodes + " --choose DIR/web/overlays/shop", plugin.ExitUnknown, 8, 168, "overlay DIR/storage/overlays/tools"},

@@ -71,7 +71,7 @@ func PlanPage(w io.Writer, plan Plan, st Style) error {
 	if plan.AcceptCommand != "" {
 		p.field("or accept", "To get a verdict on the counted part alone, run:")
 		p.commandField("", "%s", plan.AcceptCommand)
-	} else if st.Wide && plan.Verdict != nil && plan.Verdict.Result == report.CannotTell && len(plan.Alternatives) == 0 {
+	} else if st.Wide && plan.Verdict != nil && plan.Verdict.Result == report.CannotTell && len(plan.Alternatives) == 0 && !plan.Readings.Disagree() {
 		p.field("or accept", "If you know that something starts no pods, name it with --accept.")
 	}
 	p.declaration(plan.Declaration)

@@ -77,6 +77,18 @@ func High(source *importer.Source, plan capture.Plan) (high *Reading, hasLow boo
 //   - If the pulls hold in both or in neither, that is the high one, so that the margin and the remedies suffice in either case.
 //   - Otherwise it is the low one, in which the rest is not counted. Its verdict is then CannotTell, also once it is saved.
 func Compare(ctx context.Context, source *importer.Source, plan capture.Plan) (shown *Reading, both *report.Readings, err error) {
+	shown, both, err = compare(ctx, source, plan)
+	if err == nil || ctx.Err() != nil || len(source.Alternatives) == 0 {
+		return shown, both, err
+	}
+	// An alternative that cannot be simulated must not keep the user from choosing another.
+	common := *source
+	common.Alternatives = nil
+	common.Together = nil
+	return compare(ctx, &common, plan)
+}
+
+func compare(ctx context.Context, source *importer.Source, plan capture.Plan) (shown *Reading, both *report.Readings, err error) {
 	parts := source.Alternatives
 	if len(parts) == 0 {
 		parts = []*importer.Source{source}
@@ -93,9 +105,10 @@ func Compare(ctx context.Context, source *importer.Source, plan capture.Plan) (s
 	worst := slices.MaxFunc(lows, byCost)
 	// Alternatives are only inferred from the files, so the pulls hold only if they do with all together. If even the cheapest
 	// fails, that sum would only overstate the count.
-	largest := worst.Source
-	if !low.fails() {
-		largest = cmp.Or(source.Together, source)
+	largest := cmp.Or(source.Together, source)
+	if low.fails() {
+		largest = worst.Source
+		plan = withSetups(plan)
 	}
 	high, err := judged(ctx, largest, plan, guess.High)
 	if err != nil {
@@ -103,20 +116,19 @@ func Compare(ctx context.Context, source *importer.Source, plan capture.Plan) (s
 	}
 	// Where pods land is partly chance, so a smaller event may be the one that fails.
 	if worst.fails() && !high.fails() {
-		if high, worst = worst, high; low.fails() {
-			low = worst
+		if low.fails() {
+			low = high
 		}
+		high = worst
 	}
 	both = compared(source, low, high)
 	switch {
-	case low.fails():
-		shown, err = read(high.Source, withSetups(plan), guess.High)
+	case low.fails(), high.verdict.Result == report.Hold:
+		shown = high
 	case high.fails():
 		if shown, err = read(source, plan, low.Plan.Reading.Side); err == nil {
 			leaveUncounted(shown.Draft, both.Guesses)
 		}
-	case high.verdict.Result == report.Hold:
-		shown = high
 	default: // something is not counted, and the user has yet to choose among any alternatives
 		shown, err = read(source, plan, guess.High)
 	}

@@ -29,10 +29,12 @@ func (o *Importer) addAlternatives(source *Source, common capture.Manifests, nam
 			return
 		}
 		results = append(results, a.Reader.Result(*o.Session.Flags.Namespace))
-		parts = append(parts, with(results[i], true))
-		if parts[i].Choice = nameOf(a); o.anonymize {
-			parts[i].Choice = fmt.Sprint("alternative-", i+1)
+		part := with(results[i], true)
+		part.Choice = view.Few(a.Choose, 2)
+		if o.anonymize {
+			part.Choice = fmt.Sprint("alternative-", i+1)
 		}
+		parts = append(parts, part)
 	}
 	if len(parts) > 0 {
 		source.Alternatives = parts
@@ -40,11 +42,9 @@ func (o *Importer) addAlternatives(source *Source, common capture.Manifests, nam
 	}
 }
 
-func nameOf(a repository.Alternative) string { return strings.Join(a.Choose, ", ") }
-
 // choiceOf returns an alternative with its command. That has only the first few choices, and its answer asks for the others.
 func (o *Importer) choiceOf(a repository.Alternative) report.Alternative {
 	const mostChoices = 4
 	flags := view.Each(a.Choose[:min(len(a.Choose), mostChoices)], func(name string) string { return shell.Command(" --choose %s", name) })
-	return report.Alternative{Name: nameOf(a), Command: o.Manifests.repeat() + strings.Join(flags, "")}
+	return report.Alternative{Name: strings.Join(a.Choose, ", "), Command: o.Manifests.repeat() + strings.Join(flags, "")}
 }

@@ -28,7 +28,7 @@ func (m *ManifestReader) AddRepositoryFlags(cmd *cobra.Command) {
 	m.repository = f
 	flags := cmd.Flags()
 	flags.StringArrayVar(&f.accept, "accept", nil, "give a verdict without something that is not counted: an object such as Gateway/web, a kind, a path, or the code of an assumption; may be repeated")
-	flags.StringArrayVar(&f.choose, "choose", nil, "path or destination cluster to count; leaves out its alternatives, such as staging, and the files that nothing deploys; may be repeated")
+	flags.StringArrayVar(&f.choose, "choose", nil, "path, environment or destination cluster to count; leaves out its alternatives, such as staging, and the files that nothing deploys; may be repeated")
 	flags.StringArrayVar(&f.values, "values", nil, "file with values for the charts that nothing else deploys; may be repeated")
 	flags.StringArrayVar(&f.checkouts, "checkout", nil, "URL=DIRECTORY of a repository that Flux or Argo CD deploys from; may be repeated")
 	flags.BoolVar(&f.fetch, "fetch", false, "download remote charts with helm, and the remote bases of kustomizations")
