@@ -78,6 +78,7 @@ func TestNoGuessDecidesAVerdictInSilence(t *testing.T) {
 		"sync-hooks":            {in("sync-hooks"), to200Nodes, plugin.ExitOK, 88, 88, ""},
 		"same-either-way":       {in("same-either-way"), to200Nodes, plugin.ExitOK, 8, 8, "2 alternatives together"},
 		"mirror-in-repository":  {in("mirror-in-repository"), to200Nodes, plugin.ExitUnknown, 0, 160, "hosts.toml. Add --mirror docker.io"},
+		"late-cronjob":          {in("late-cronjob"), to200Nodes, plugin.ExitOK, 8, 8, "(9 in total)"},
 		"sidecar-first":         {in("sidecar-first"), " --nodes 150 --roll-out", plugin.ExitHold, 150, 150, ""},
 	})
 }
