@@ -83,7 +83,10 @@ func (s *capture) assumeGrowth(limited []string) {
 }
 
 // podRange is the least and the most pods that an autoscaler allows.
-type podRange struct{ fewest, most int }
+type podRange struct {
+	fewest int
+	most   int
+}
 
 // autoscaled returns the pods of a workload that may grow to a number while the nodes grow. The growth with the nodes is the event,
 // and only the rest is a guess: from 40 nodes to 200, an autoscaler for 2 to 100 pods gives 10 or 100.
@@ -106,13 +109,17 @@ func (s *capture) sizeAutoscaled() {
 		}
 		possible, _ := s.mostReplicas(w)
 		possible = min(possible, kubeletMaxPods*view.Sum(s.pools, func(p *pool) int { return p.size }))
-		sizes := map[guess.Side]int{guess.Low: w.scaled.fewest, guess.High: max(min(w.scaled.most, possible), w.replicas)}
+		most := max(min(w.scaled.most, possible), w.replicas)
+		if w.scaled.fewest >= most {
+			continue
+		}
 		usual := guess.High
-		if w.replicas == sizes[guess.Low] {
+		if w.replicas == w.scaled.fewest {
 			usual = guess.Low
 		}
-		if sizes[guess.Low] < sizes[guess.High] {
-			w.replicas = sizes[s.decideFor(w, guess.AutoscalerMaximum, usual).Side]
+		w.replicas = most
+		if s.decideFor(w, guess.AutoscalerMaximum, usual).Side == guess.Low {
+			w.replicas = w.scaled.fewest
 		}
 	}
 }
@@ -142,7 +149,7 @@ func (s *capture) mostReplicas(w *workload) (most int, why string) {
 		limit(len(zones), "one pod per zone")
 	}
 	if !w.observed && !w.batch && isPinned(&w.sample.Spec) {
-		limit(max(w.replicas, 1), "only on nodes that it names")
+		limit(max(w.replicas, 1), "pinned to named nodes")
 	}
 	if s.hasSingleWriter(w) {
 		limit(max(w.replicas, 1), "a volume that only one node can mount")

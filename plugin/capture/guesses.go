@@ -67,7 +67,7 @@ func (s *capture) dropOtherOverlays() {
 	}
 }
 
-// dropNamesakes keeps, in the low reading, only the smallest of the workloads that have one name and no namespace. They may be installed
+// dropNamesakes keeps, in the low reading, only the smallest of the workloads that share a name and have no namespace. They may be installed
 // into different namespaces, or be variants of which one replaces the other.
 func (s *capture) dropNamesakes() {
 	if len(s.namesakes) == 0 {
@@ -94,8 +94,8 @@ func imagesOf(w *workload) string {
 	return strings.Join(images, " ")
 }
 
-// withSetups returns the plan with, in the low reading, the mirrors and the logins which the files set up. Files do not show that
-// every node uses them. Nor do they show the plan of an account, so the low reading has one without a rate limit.
+// withSetups returns the plan. In the low reading, it adds the mirrors and the credentials that the files set up. Files do not show
+// whether an account is paid, so the low reading assumes that it is.
 func (s *capture) withSetups(setups []manifest.Setup) Plan {
 	isAnonymous := !s.logsIn(core.DockerHub)
 	setups = slices.Concat(setups, s.loginsOfPods())

@@ -40,7 +40,9 @@ func (s *capture) startBatches() {
 			continue
 		}
 		most, _ := s.mostReplicas(w)
-		if replicas := s.autoscaled(w, min(s.batchSize(w), most), 1, 1); replicas > w.replicas {
+		const sameNodes = 1 // the cluster does not grow
+		replicas := s.autoscaled(w, min(s.batchSize(w), most), sameNodes, sameNodes)
+		if replicas > w.replicas {
 			s.timeline = append(s.timeline, draft.Event{Scale: &draft.Scale{Workload: w.name, Replicas: replicas}})
 		}
 	}

@@ -46,7 +46,9 @@ func (s *capture) releaseOf(w *workload) *draft.SetImage {
 		return release
 	}
 	candidates := mainContainers(w, containers)
-	byRisk := func(a, b corev1.Container) int { return cmp.Or(s.riskOf(a)-s.riskOf(b), cmp.Compare(a.Image, b.Image)) }
+	byRisk := func(a, b corev1.Container) int {
+		return cmp.Or(cmp.Compare(s.riskOf(a), s.riskOf(b)), cmp.Compare(a.Image, b.Image))
+	}
 	main := candidates[0]
 	switch {
 	case taken.SettledBy != "": // the user has not said which it is, so the verdict must be right for each
@@ -80,63 +82,25 @@ func mainContainers(w *workload, containers []corev1.Container) []corev1.Contain
 	return containers
 }
 
-// riskOf ranks how likely a registry is to refuse the new image of a container.
-func (s *capture) riskOf(c corev1.Container) int {
-	switch host := s.images[pullsOf(c)[0].Image].host; {
-	case slices.Contains(s.plan.Outages, host):
-		return 3
-	case slices.Contains(s.plan.Mirrors, host) || len(s.rateLimitOf(host).limiters) == 0:
-		return 0
-	case registries.QuotaHost(host) == core.DockerHub:
-		return 2
-	}
-	return 1
-}
-
-// hook says when Helm or Argo CD starts the pods of an object.
-type hook int
+// risk ranks how likely a pull is to be throttled or to fail.
+type risk int
 
 const (
-	noHook hook = iota
-	// releaseHook runs with every upgrade or sync.
-	releaseHook
-	// otherHook is for an installation, a test, a failure or a removal. Argo CD runs those of an installation with every sync.
-	otherHook
+	noRateLimit risk = iota
+	otherRateLimit
+	hubRateLimit
+	registryDown
 )
 
-func hookOf(annotations map[string]string) hook {
-	events := strings.ToLower(annotations["argocd.argoproj.io/hook"] + "," + annotations["helm.sh/hook"])
-	found := noHook
-	for event := range strings.SplitSeq(events, ",") {
-		switch strings.TrimSpace(event) {
-		case "":
-		case "presync", "sync", "postsync", "pre-upgrade", "post-upgrade":
-			return releaseHook
-		default:
-			found = otherHook
-		}
+// riskOf returns the risk of the new image of a container.
+func (s *capture) riskOf(c corev1.Container) risk {
+	switch host := s.images[pullsOf(c)[0].Image].host; {
+	case slices.Contains(s.plan.Outages, host):
+		return registryDown
+	case slices.Contains(s.plan.Mirrors, host) || len(s.rateLimitOf(host).limiters) == 0:
+		return noRateLimit
+	case registries.QuotaHost(host) == core.DockerHub:
+		return hubRateLimit
 	}
-	return found
-}
-
-// stopIdleHooks takes the pods from the hooks that the event does not run. Only a rollout is a release.
-func (s *capture) stopIdleHooks() {
-	var idle []string
-	for _, w := range s.sortedWorkloads() {
-		switch {
-		case w.hook == noHook:
-			continue
-		case !s.plan.RollOut:
-			idle = append(idle, w.name)
-		case w.hook == releaseHook || s.decideFor(w, guess.Hooks, guess.High).Side == guess.High:
-			continue
-		}
-		w.replicas = 0
-		w.maximum = 0
-	}
-	s.assumeOf("hook", scenario.Assumption{
-		Code: "IdleHooks", Weight: scenario.Assumed, Objects: idle,
-		Message: "No pods start for %s of Helm or Argo CD, because the event is no release.",
-		Action:  "To count a release too, add --roll-out.",
-	})
+	return otherRateLimit
 }

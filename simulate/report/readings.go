@@ -151,11 +151,11 @@ func (r Result) agreement() (sentences []string) {
 	alternatives := countOf(int64(both.Alternatives), "alternative")
 	switch {
 	case both.Alternatives > 0 && r.finds(Hold):
-		sentences = append(sentences, "The count has "+alternatives+" together, among which you have not chosen.")
+		sentences = append(sentences, "The verdict counts "+alternatives+" together, because you have not chosen one.")
 	case both.Alternatives > 0 && r.finds(DoNotHold):
 		sentences = append(sentences, "The verdict is the same for "+alternatives+", and the figures are those of "+both.Shown+".")
 	}
-	if 5*(both.High.Pulls-both.Low.Pulls) <= both.Low.Pulls {
+	if gap := both.High.Pulls - both.Low.Pulls; gap <= both.Low.Pulls/5 {
 		return sentences
 	}
 	return append(sentences, "The count ranges from "+both.counts()+", and "+both.dependence()+".")

@@ -13,6 +13,8 @@ type stake struct {
 	code string
 	// mayHurt says that the truth may bring more pulls or less quota, and mayHelp the opposite.
 	mayHurt, mayHelp bool
+	// beyondQuota says that it may also help if the pulls fail for another reason than a quota.
+	beyondQuota bool
 	// occasion, if set, has the only pulls that the truth can spare.
 	occasion Occasion
 	// isAboutTime says that it changes how long a download takes.
@@ -24,8 +26,8 @@ type stake struct {
 // stakes has the codes of imported scenarios, first those that change most.
 func stakes() []stake {
 	all := []stake{
-		{code: "Event", mayHurt: true, mayHelp: true},
-		{code: "RepositoryMirror", mayHurt: true, mayHelp: true},
+		{code: "Event", mayHurt: true, mayHelp: true, beyondQuota: true},
+		{code: "RepositoryMirror", mayHurt: true, mayHelp: true, beyondQuota: true},
 		{code: "RepositoryLogin", mayHurt: true, mayHelp: true},
 		{code: "NodeSelectors", hasReadings: true},
 		{code: "OtherOverlays", hasReadings: true},
@@ -37,7 +39,7 @@ func stakes() []stake {
 		{code: "KnownRateLimits", mayHurt: true},
 		{code: "InvalidPaceObjects", mayHurt: true, mayHelp: true},
 		{code: "PullBudgetSettings", mayHurt: true, mayHelp: true},
-		{code: "DefaultValues", mayHurt: true, mayHelp: true},
+		{code: "DefaultValues", mayHurt: true, mayHelp: true, beyondQuota: true},
 		{code: "AbsentValues", mayHurt: true, mayHelp: true},
 		{code: "PullSecrets", mayHelp: true},
 		{code: "Login", mayHurt: true, mayHelp: true},
@@ -97,7 +99,7 @@ func (s stake) mayChange(r Result) bool {
 	case v.Run.Holds():
 		return s.mayHurt
 	case len(v.Quotas) == 0 || !v.Quotas[0].isExceeded() || len(v.Outages) > 0: // a higher quota would not help
-		return slices.Contains([]string{"Event", "RepositoryMirror", "DefaultValues"}, s.code)
+		return s.beyondQuota
 	case s.occasion == "":
 		return s.mayHelp
 	}

@@ -5,9 +5,10 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
+	"github.com/pullpace/pace/internal/registries"
 	"github.com/pullpace/pace/internal/shell"
+	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/plugin/internal/draft"
 	"github.com/pullpace/pace/plugin/internal/guess"
 	"github.com/pullpace/pace/plugin/internal/importer"
@@ -21,7 +22,7 @@ func compared(source *importer.Source, low, high *Reading) *report.Readings {
 	both := report.NewReadings(low.verdict, high.verdict)
 	stakes := stakesOf(both.Registry, low, high)
 	stakeOf := func(g guess.Guess) int64 {
-		if g.Workload == "" && g.Registry == high.busiestHost() { // a mirror or a paid plan lifts the whole limit
+		if g.Code.IsSetup() && g.Registry == high.busiestHost() { // a mirror or a paid plan lifts the whole limit
 			return both.High.Pulls
 		}
 		return stakes[g.Workload]
@@ -70,12 +71,12 @@ func ranked(guesses []guess.Guess, stakeOf func(guess.Guess) int64) (subjects []
 // stakesOf returns how many more pulls each workload has in the high reading, from a registry or else from all.
 func stakesOf(registry string, low, high *Reading) map[string]int64 {
 	stakes := map[string]int64{}
-	for sign, r := range map[int64]*Reading{-1: low, 1: high} {
-		for _, s := range r.verdict.Run.Sources {
-			if registry == "" || s.Registry == registry {
-				stakes[s.Workload] += sign * s.Pulls
-			}
-		}
+	isCounted := func(s report.Source) bool { return registry == "" || s.Registry == registry }
+	for _, s := range view.Where(high.verdict.Run.Sources, isCounted) {
+		stakes[s.Workload] += s.Pulls
+	}
+	for _, s := range view.Where(low.verdict.Run.Sources, isCounted) {
+		stakes[s.Workload] -= s.Pulls
 	}
 	maps.DeleteFunc(stakes, func(_ string, pulls int64) bool { return pulls < 0 })
 	return stakes
@@ -92,14 +93,21 @@ func (r *Reading) busiestHost() string {
 	case len(v.Run.Sources) > 0:
 		name = v.Run.Sources[0].Registry
 	}
-	return strings.Replace(name, "Docker Hub", "docker.io", 1)
+	if name == registries.Of(core.DockerHub).Name {
+		return core.DockerHub
+	}
+	return name
 }
 
 func guessOf(wording guess.Wording, subjects []string, pulls int64, flags []report.Settlement) report.Guess {
 	const named = 3
 	return report.Guess{
-		Code: string(wording.Code), Question: fmt.Sprintf(wording.Question, view.Few(subjects, named)), Objects: subjects, Pulls: pulls,
-		Settlements: flags, IsRemedy: wording.Code == guess.RepositoryMirror || wording.Code == guess.RepositoryLogin,
+		Code:        string(wording.Code),
+		Question:    fmt.Sprintf(wording.Question, view.Few(subjects, named)),
+		Objects:     subjects,
+		Pulls:       pulls,
+		Settlements: flags,
+		IsRemedy:    wording.Code.IsSetup(),
 	}
 }
 
@@ -117,7 +125,7 @@ func flagsOf(wording guess.Wording, high *Reading) []report.Settlement {
 	return flags
 }
 
-// leaveUncounted has the draft of a low reading say that the high one is not counted, in place of what it assumes.
+// leaveUncounted marks the open guesses of a low reading as NotCounted, in place of Assumed.
 func leaveUncounted(d *draft.Scenario, guesses []report.Guess) {
 	for _, g := range guesses {
 		if g.Code == string(guess.Alternatives) { // the import has not counted them
@@ -127,7 +135,7 @@ func leaveUncounted(d *draft.Scenario, guesses []report.Guess) {
 		missing := len(view.Where(all, func(a draft.Assumption) bool { return a.Weight == scenario.NotCounted }))
 		d.Spec.Assumptions = slices.Insert(all, missing, draft.Assumption{
 			Code: g.Code, Weight: scenario.NotCounted,
-			Message: view.Clean(fmt.Sprintf("The count lacks up to %s, depending on %s.", view.Noun(int(g.Pulls), "pull"), g.Question)),
+			Message: view.Clean(fmt.Sprintf("Up to %s may be missing from the count, depending on %s.", view.Noun(int(g.Pulls), "pull"), g.Question)),
 			Action:  "Run `plan` with " + g.Flags() + ".",
 		})
 	}

@@ -23,6 +23,9 @@ const (
 	RepositoryMirror  Code = "RepositoryMirror"
 )
 
+// IsSetup reports whether a guess is about a mirror or credentials that the input sets up.
+func (c Code) IsSetup() bool { return c == RepositoryMirror || c == RepositoryLogin }
+
 // Side is one of the readings of a guess.
 type Side string
 

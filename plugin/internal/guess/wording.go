@@ -7,9 +7,11 @@ type Wording struct {
 	// Question continues "That depends on".
 	Question string
 	// IfLow and IfHigh follow the flag that settles the question.
-	IfLow, IfHigh string
+	IfLow  string
+	IfHigh string
 	// Low and High are the messages of the assumption.
-	Low, High string
+	Low  string
+	High string
 }
 
 // Message returns the message of a side.
@@ -33,55 +35,72 @@ func WordingOf(code Code) Wording {
 // Wordings returns all kinds of guesses.
 func Wordings() []Wording {
 	return []Wording{{
-		Code: Alternatives, Noun: "alternative",
+		Code:     Alternatives,
+		Noun:     "alternative",
 		Question: "which alternative you deploy (%s)",
 	}, {
-		Code: RepositoryMirror, Noun: "place",
+		Code:     RepositoryMirror,
+		Noun:     "place",
 		Question: "whether the nodes use the mirror that is set up in %s",
-		IfLow:    "if they do", IfHigh: "if they do not",
-		Low:  "As with --mirror, the nodes are assumed to use the mirror that is set up in %s.",
-		High: "A mirror is set up in %s, but is not counted without --mirror.",
+		IfLow:    "if they do",
+		IfHigh:   "if they do not",
+		Low:      "As with --mirror, the nodes are assumed to use the mirror that is set up in %s.",
+		High:     "A mirror is set up in %s, but is not counted without --mirror.",
 	}, {
-		Code: RepositoryLogin, Noun: "place",
+		Code:     RepositoryLogin,
+		Noun:     "place",
 		Question: "whether the pulls use the credentials that are set up in %s",
-		IfLow:    "for a paid plan", IfHigh: "if they are anonymous",
-		Low:  "As with --login=paid, the pulls are assumed to use the credentials that are set up in %s.",
-		High: "Credentials are set up in %s, but are not counted without --login.",
+		IfLow:    "for a paid plan",
+		IfHigh:   "if they are anonymous",
+		Low:      "As with --login=paid, the pulls are assumed to use the credentials that are set up in %s.",
+		High:     "Credentials are set up in %s, but are not counted without --login.",
 	}, {
-		Code: NodeSelectors, Noun: "workload",
+		Code:     NodeSelectors,
+		Noun:     "workload",
 		Question: "whether the nodes match the node selector of %s",
-		IfLow:    "if they do not", IfHigh: "if they do",
-		Low:  "No node is assumed to match the node selector or affinity of %s.",
-		High: "All nodes are assumed to match the node selector or affinity of %s.",
+		IfLow:    "if they do not",
+		IfHigh:   "if they do",
+		Low:      "No node is assumed to match the node selector or affinity of %s.",
+		High:     "All nodes are assumed to match the node selector or affinity of %s.",
 	}, {
-		Code: OtherOverlays, Noun: "overlay",
+		Code:     OtherOverlays,
+		Noun:     "overlay",
 		Question: "whether this cluster runs the overlay %s",
-		IfLow:    "if it does not", IfHigh: "if it does",
-		Low:  "The cluster is assumed not to run %s whose path names another cluster.",
-		High: "The cluster is assumed to run %s whose path may name another cluster.",
+		IfLow:    "if it does not",
+		IfHigh:   "if it does",
+		Low:      "The cluster is assumed not to run %s whose path names another cluster.",
+		High:     "The cluster is assumed to run %s whose path may name another cluster.",
 	}, {
-		Code: Namesakes, Noun: "workload",
+		Code:     Namesakes,
+		Noun:     "workload",
 		Question: "whether workloads of one name run side by side (%s)",
-		IfLow:    "if they are copies", IfHigh: "if each has its own namespace",
-		Low:  "The scenario leaves out %s for which another without a namespace has the same name.",
-		High: "A namespace of its own is assumed for %s for which another without a namespace has the same name.",
+		IfLow:    "if they are copies",
+		IfHigh:   "if each has its own namespace",
+		Low:      "The scenario leaves out %s with a duplicate name and no namespace.",
+		High:     "Separate namespaces are assumed for %s with a duplicate name and no namespace.",
 	}, {
-		Code: AutoscalerMaximum, Noun: "workload",
+		Code:     AutoscalerMaximum,
+		Noun:     "workload",
 		Question: "whether an autoscaler takes %s to its maximum",
-		IfLow:    "if it does not", IfHigh: "if it does",
-		Low:  "An autoscaler is assumed to stay at its minimum, or to add pods only in proportion to the nodes, for %s.",
-		High: "An autoscaler is assumed to ask for its maximum at once for %s, whatever its metrics and its behavior.",
+		IfLow:    "if it does not",
+		IfHigh:   "if it does",
+		Low:      "The autoscaler of %s is assumed to start at its minimum, and to add pods only in proportion to new nodes.",
+		High:     "An autoscaler is assumed to ask for its maximum at once for %s, whatever its metrics and its behavior.",
 	}, {
-		Code: RenewedContainers, Noun: "workload",
+		Code:     RenewedContainers,
+		Noun:     "workload",
 		Question: "which containers of %s get a new image",
-		IfLow:    "for the main one", IfHigh: "for all",
-		Low:  "Only the main container of %s is assumed to get a new image.",
-		High: "All containers of %s are assumed to get a new image.",
+		IfLow:    "if only the main one does",
+		IfHigh:   "if all do",
+		Low:      "Only the main container of %s is assumed to get a new image.",
+		High:     "All containers of %s are assumed to get a new image.",
 	}, {
-		Code: Hooks, Noun: "hook",
+		Code:     Hooks,
+		Noun:     "hook",
 		Question: "whether the release runs the hook %s",
-		IfLow:    "if it does not", IfHigh: "if it does",
-		Low:  "The release is assumed not to run %s for an installation, a test, a failure or a removal.",
-		High: "The release is assumed to run %s for an installation, a test, a failure or a removal.",
+		IfLow:    "if it does not",
+		IfHigh:   "if it does",
+		Low:      "The release is assumed to skip %s meant for an installation, a test, a failure or a deletion.",
+		High:     "The release is assumed to run %s meant for an installation, a test, a failure or a deletion.",
 	}}
 }

@@ -43,7 +43,7 @@ func main() {
 	var o options
 	flag.IntVar(&o.nodes, "nodes", 2000, "the nodes of the larger cluster; the smaller one has a tenth")
 	flag.IntVar(&o.rounds, "rounds", 1, "how often each command runs")
-	flag.StringVar(&o.against, "against", "", "also compare the run of a million pods with the plugin of this commit")
+	flag.StringVar(&o.against, "against", "", "also compare the run of a million pods, and each plan, with the plugin of this commit")
 	flag.StringVar(&o.print, "print", "", "print a scenario and measure nothing: "+scenarioNames)
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
@@ -88,7 +88,7 @@ func (o options) run(ctx context.Context) (err error) {
 	}
 	b.addPlans(current)
 	b.addImport(current)
-	if err := b.addMillion(ctx, current, o.against); err != nil {
+	if err := b.addComparisons(ctx, current, o.against); err != nil {
 		return err
 	}
 	rounds := max(o.rounds, 1)
@@ -139,6 +139,7 @@ func (b *benchmark) addShape(ctx context.Context, p plugin, s shape, nodes int) 
 		return err
 	}
 	plan := b.measure(fmt.Sprintf("%s, %d nodes, plan", s.name, nodes), p, s.command(nodes, "plan"))
+	b.plans = append(b.plans, plan)
 	b.ratios = append(b.ratios,
 		ratio{name: s.name + ": with Pace / without", of: large.paced, to: large.unpaced, goal: cpuAtMost(5)},
 		ratio{name: s.name + ": plan / one run without Pace", of: plan, to: large.unpaced, goal: cpuAtMost(20)},
@@ -178,6 +179,7 @@ func (b *benchmark) addPlans(p plugin) {
 		}
 		small := planOf(workloads / growth)
 		large := planOf(workloads)
+		b.plans = append(b.plans, large)
 		b.ratios = append(b.ratios, ratio{name: "plan, " + host + ": ten times the size", of: large, to: small, goal: cpuAtMost(25)})
 	}
 }
@@ -197,8 +199,8 @@ func (b *benchmark) addImport(p plugin) {
 	b.ratios = append(b.ratios, ratio{name: "import: ten times the workloads", of: large, to: small, goal: cpuAtMost(growth)})
 }
 
-// addMillion measures a million pods without Pace, also at an earlier commit if there is one.
-func (b *benchmark) addMillion(ctx context.Context, current plugin, commit string) error {
+// addComparisons measures a million pods without Pace. With a commit, it repeats that run and the plans with the plugin of that commit.
+func (b *benchmark) addComparisons(ctx context.Context, current plugin, commit string) error {
 	const name = "a million pods, without Pace"
 	now := b.measure(name, current, singleRun(million, "none"))
 	if commit == "" {
@@ -207,5 +209,9 @@ func (b *benchmark) addMillion(ctx context.Context, current plugin, commit strin
 	earlier := current + "-earlier"
 	before := b.measure(name+", at "+commit, earlier, now.command)
 	b.ratios = append(b.ratios, ratio{name: "a million pods: now / at " + commit, of: now, to: before, goal: cpuAtMost(1.15)})
+	for _, plan := range b.plans {
+		before := b.measure(plan.name+", at "+commit, earlier, plan.command)
+		b.ratios = append(b.ratios, ratio{name: plan.name + ": now / at " + commit, of: plan, to: before, goal: cpuAtMost(1.5)})
+	}
 	return earlier.buildAt(ctx, commit)
 }

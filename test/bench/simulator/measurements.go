@@ -85,6 +85,7 @@ func asTheEvents() goal {
 
 // benchmark is what to measure, and what to compare.
 type benchmark struct {
+	plans        []*measurement // those that -against repeats with an earlier plugin
 	measurements []*measurement
 	ratios       []ratio
 }
