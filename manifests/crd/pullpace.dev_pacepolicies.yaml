@@ -112,9 +112,8 @@ spec:
                 x-kubernetes-list-type: map
               defaultClass:
                 description: |-
-                  DefaultClass is the class of pods whose PriorityClass is not listed in classes. A class sets a
-                  pod's priority in the queue for pulls. Defaults to rollout. Pods without an owner reference get
-                  the lowest-priority class, ci.
+                  DefaultClass is the class of pods whose PriorityClass is not listed in classes. Defaults to rollout. Pods without an
+                  owner reference get the lowest-priority class, ci.
                 enum:
                 - node-critical
                 - rollback
@@ -126,11 +125,10 @@ spec:
                 type: string
               deleteFirst:
                 description: |-
-                  DeleteFirst determines how Pace handles Deployments with maxUnavailable above zero. With
-                  SurgeOnly, the default, Pace sets maxUnavailable to 0 if a rollout starts while quota is low.
-                  Pace restores maxUnavailable once none of the Deployment's pods are held. With Pause, Pace
-                  pauses the Deployment until there is enough quota for its first pods. With Never, Pace leaves
-                  the Deployment unchanged.
+                  DeleteFirst determines how Pace handles Deployments with maxUnavailable above zero. With SurgeOnly, the default, Pace
+                  sets maxUnavailable to 0 if a rollout starts while quota is low. Pace restores maxUnavailable once none of the
+                  Deployment's pods are held. With Pause, Pace pauses the Deployment until there is enough quota for its first pods.
+                  With Never, Pace leaves it unchanged.
                 enum:
                 - SurgeOnly
                 - Pause
@@ -338,18 +336,16 @@ spec:
                     type: string
                   rebalance:
                     description: |-
-                      Rebalance spreads out workloads that Pace concentrated on a few nodes to save pulls. When there
-                      is spare quota, Pace pre-pulls their images onto more nodes and then evicts their pods one at a
-                      time. Each eviction restarts a running pod. Pace uses the Eviction API, so PodDisruptionBudgets
-                      are respected, and never evicts a pod that has a do-not-evict annotation or local storage.
+                      Rebalance spreads out workloads that Pace concentrated on a few nodes to save pulls. When there is spare quota, Pace
+                      pre-pulls their images onto more nodes and then evicts their pods one at a time. Each eviction restarts a running pod.
+                      Pace respects PodDisruptionBudgets, and never evicts a pod that has a do-not-evict annotation or local storage.
                       Without Rebalance, Pace concentrates a workload only to avoid a wait of ten minutes or more.
                     type: boolean
                   spareCopies:
                     description: |-
-                      SpareCopies pre-pulls the images of each workload onto additional nodes. If any one node is
-                      lost, its pods then fit on nodes that already have their images. Pace creates PrePull resources
-                      for the spare copies. These pre-pulls use only spare quota (at most a tenth of the rate limit,
-                      and only if half of it would outlast a rollout of all workloads), and stop when disks are full.
+                      SpareCopies pre-pulls the images of each workload onto additional nodes. If any one node is lost, its pods then fit on
+                      nodes that already have their images. Pace creates PrePull resources for the copies. They use only spare quota, at
+                      most a tenth of the rate limit, and stop when disks are full.
                     type: boolean
                 type: object
               podSelector:
@@ -485,10 +481,9 @@ spec:
                 properties:
                   abortBadImage:
                     description: |-
-                      AbortBadImage aborts a Rollout if one of its images is missing, denied or built for another
-                      platform. Pace aborts the Rollout even if it has no analysis, or if Argo ignores the analysis
-                      because pods are missing (as with Istio's subset routing). AbortBadImage requires Enforce mode
-                      and the role in manifests/integrations/argo-rollouts.
+                      AbortBadImage aborts a Rollout if one of its images is missing, denied or built for another platform. It does so even
+                      if the Rollout has no analysis, or if Argo ignores the analysis, as with Istio's subset routing. AbortBadImage
+                      requires Enforce mode and the role in manifests/integrations/argo-rollouts.
                     type: boolean
                 type: object
               waves:
@@ -557,9 +552,9 @@ spec:
                 type: string
               conditions:
                 description: |-
-                  Conditions are Ready, GateActive and NoneSlipped. The NodesHeld condition is added if the policy
-                  taints new nodes. The Overlapped condition is added if an older policy applies to some of this
-                  policy's pods. The PacingWithheld condition is added if the policy asks for pacing in an installation without it.
+                  Conditions are Ready, GateActive and NoneSlipped. NodesHeld is added if the policy taints new nodes. Overlapped is
+                  added if an older policy applies to some of its pods. PacingWithheld is added if the policy asks for pacing in an
+                  installation without it.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -647,8 +642,8 @@ spec:
                 properties:
                   evicted:
                     description: |-
-                      Evicted is the number of pods that would have been evicted while they waited for a registry. Restarts to
-                      rebalance a workload are not counted, because Shadow mode concentrates no workload.
+                      Evicted is the number of pods that would have been evicted while they waited for a registry. Restarts to rebalance a
+                      workload are not counted.
                     format: int64
                     type: integer
                   heldForNothing:
@@ -718,8 +713,8 @@ spec:
                       properties:
                         evicted:
                           description: |-
-                            Evicted is the number of pods that would have been evicted while they waited for a registry. Restarts to
-                            rebalance a workload are not counted, because Shadow mode concentrates no workload.
+                            Evicted is the number of pods that would have been evicted while they waited for a registry. Restarts to rebalance a
+                            workload are not counted.
                           format: int64
                           type: integer
                         heldForNothing:

@@ -75,8 +75,8 @@ spec:
             properties:
               breaker:
                 description: |-
-                  Breaker configures the circuit breaker, which holds all pods that use this quota after a 429 or
-                  when many pulls fail. Pace retries automatically, with one pod at a time.
+                  Breaker configures the circuit breaker, which holds all pods that use this quota after a 429 or when many pulls fail.
+                  Pace retries with one pod at a time.
                 properties:
                   base:
                     description: Base is how long the circuit breaker stays open the
@@ -214,10 +214,9 @@ spec:
                     type: integer
                   counts:
                     description: |-
-                      Counts is the unit of pulls, rate and burst: Pulls or Requests. Defaults to Pulls, with which an
-                      image pull counts once, regardless of how many manifests it requests. With Requests, Pace counts
-                      the HTTP requests of each pull, and those of each start with imagePullPolicy Always, even on a
-                      node that has the image.
+                      Counts is the unit of pulls, rate and burst: Pulls or Requests. With Pulls, the default, an image pull counts once.
+                      With Requests, Pace counts the HTTP requests of each pull, and those of each start with imagePullPolicy Always, even
+                      on a node that has the image.
                     enum:
                     - Pulls
                     - Requests
@@ -238,8 +237,8 @@ spec:
                     minimum: 1
                     type: integer
                   pulls:
-                    description: Pulls is the number of pulls, or of requests, that
-                      the registry allows in any window.
+                    description: Pulls is the number of pulls or requests that the
+                      registry allows in any window.
                     format: int64
                     maximum: 1000000000
                     minimum: 1
@@ -409,11 +408,10 @@ spec:
                 type: object
               mirrors:
                 description: |-
-                  Mirrors lists the hosts that nodes try before the registry, as in containerd's hosts.toml. Pulls
-                  that a mirror serves use no quota. If the mirror is not listed, Pace can mistake those pulls for
-                  pulls with other credentials. Pace measures a mirror's hit rate from the quota usage, even if
-                  the mirror is not listed. Pace assumes that a listed mirror serves every image that some node
-                  already has, until more than a few pulls of such images are charged or throttled.
+                  Mirrors lists the hosts that nodes try before the registry, as in containerd's hosts.toml. Pulls that a mirror serves
+                  use no quota. If the mirror is not listed, Pace can mistake those pulls for pulls with other credentials. Pace assumes
+                  that a listed mirror serves every image that some node already has, until more than a few pulls of such images are
+                  charged or throttled.
                 items:
                   maxLength: 253
                   pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*(:[0-9]{1,5})?$
@@ -490,8 +488,7 @@ spec:
                 properties:
                   percent:
                     description: |-
-                      Percent sets the size of the reserve. The reserve is three times this percentage of the rate
-                      limit, rounded down, and low-priority pods (classes batch, pre-pull and ci) cannot use it. For
+                      Percent sets the size of the reserve, which is three times this percentage of the rate limit, rounded down. For
                       example, a value of 5 reserves 15 of 100 pulls. Defaults to 0.
                     format: int32
                     maximum: 30
@@ -499,8 +496,8 @@ spec:
                     type: integer
                   rollback:
                     description: |-
-                      Rollback is Auto or None. With Auto, low-priority pods (classes batch, pre-pull and ci) also
-                      leave enough quota to roll back all rollouts in progress. Defaults to None.
+                      Rollback is Auto or None. With Auto, low-priority pods also leave enough quota to roll back all rollouts in progress.
+                      Defaults to None.
                     enum:
                     - Auto
                     - None
@@ -515,11 +512,9 @@ spec:
                     - type: integer
                     - type: string
                     description: |-
-                      FractionOfRemaining is the fraction of the remaining quota that this cluster may use after each
-                      probe, such as "0.1". If limit.source is Fixed, the cluster may use this fraction of the
-                      declared limit in any window. If k clusters share the quota, set fractionOfRemaining to 1/(2k+2)
-                      and guard to k-1 in each cluster. The clusters then share the quota evenly and leave none
-                      unused. Defaults to 1.
+                      FractionOfRemaining is the fraction of the remaining quota that this cluster may use after each probe, such as "0.1".
+                      If limit.source is Fixed, the cluster may use this fraction of the declared limit in any window. If k clusters share
+                      the quota, set fractionOfRemaining to 1/(2k+2) and guard to k-1 in each cluster. Defaults to 1.
                     pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
@@ -615,8 +610,8 @@ spec:
                           type: string
                         kept:
                           description: |-
-                            Kept is the circuit breaker's internal state, which the controller restores after a restart or a
-                            change of leader. The field is absent if no pull has failed.
+                            Kept is the circuit breaker's internal state, which the controller restores after a restart or a change of leader. It
+                            is absent if no pull has failed.
                           properties:
                             class:
                               description: Class is the class of the failures that
@@ -697,9 +692,8 @@ spec:
                           of manifests.
                         properties:
                           batches:
-                            description: |-
-                              Batches is the number of separate measurements, each of a batch of pulls, that confirmed this
-                              quota usage.
+                            description: Batches is the number of measurements that
+                              confirmed this quota usage.
                             format: int32
                             type: integer
                           host:
@@ -726,9 +720,8 @@ spec:
                             format: int32
                             type: integer
                           shared:
-                            description: |-
-                              Shared is true if this entry measures pulls that another node should have served peer-to-peer,
-                              because that node had the image.
+                            description: Shared is true if this entry measures pulls
+                              that a peer should have served.
                             type: boolean
                         required:
                         - manifests
@@ -786,9 +779,7 @@ spec:
                                 maxItems: 24
                                 type: array
                               workload:
-                                description: |-
-                                  Workload identifies the workload as Kind/namespace/name. If Workload is empty, the entry is the
-                                  sum of all unlisted workloads.
+                                description: Workload identifies the workload as Kind/namespace/name.
                                 maxLength: 600
                                 type: string
                             required:
@@ -806,9 +797,9 @@ spec:
                       type: integer
                     doubt:
                       description: |-
-                        Doubt explains why probes may be measuring a different account from the one that pulls use.
-                        The value Source means that the registry reports an IP address although credentials are
-                        configured. The value Unseen means that pulls do not reduce the reported quota.
+                        Doubt explains why probes may be measuring a different account from the one that pulls use. Source means that the
+                        registry reports an IP address although credentials are configured. Unseen means that pulls do not reduce the reported
+                        quota.
                       type: string
                     flow:
                       description: Flow compares the demand for pulls with the quota
@@ -881,8 +872,8 @@ spec:
                       type: string
                     headroom:
                       description: |-
-                        Headroom is the quota that new pods can use without being gated, while the account is far from
-                        its rate limit. If Headroom is zero, every new pod is gated until the controller releases it.
+                        Headroom is the quota that new pods can use without being gated, while the account is far from its rate limit. At
+                        zero, every new pod is gated.
                       format: int64
                       type: integer
                     held:
@@ -920,9 +911,8 @@ spec:
                           format: int32
                           type: integer
                         interval:
-                          description: |-
-                            Interval is the minimum time between two pulls. Pace sets an interval if the registry cannot
-                            keep up even with one pull at a time.
+                          description: Interval is the minimum time between two pulls,
+                            if even one pull at a time is too much for the registry.
                           type: string
                         last:
                           description: |-
@@ -931,9 +921,8 @@ spec:
                           format: date-time
                           type: string
                         maxInFlight:
-                          description: |-
-                            MaxInFlight is the maximum number of concurrent pulls. If the field is absent, Pace does not
-                            limit concurrency, and only uses image-aware placement to reduce the number of pulls.
+                          description: MaxInFlight is the maximum number of concurrent
+                            pulls. If it is absent, Pace only uses image-aware placement.
                           format: int32
                           type: integer
                         onlyFor:
@@ -987,9 +976,8 @@ spec:
                       type: boolean
                     probesChargedSince:
                       description: |-
-                        ProbesChargedSince is when Pace detected that the registry counts HEAD requests against the
-                        quota. Pace has not probed the registry since then. The field is absent unless probes are known
-                        to use quota.
+                        ProbesChargedSince is when Pace detected that the registry counts HEAD requests against the quota. Pace has not probed
+                        the registry since then.
                       format: date-time
                       type: string
                     remaining:
@@ -1139,9 +1127,7 @@ spec:
                             format: int64
                             type: integer
                           workload:
-                            description: |-
-                              Workload identifies the workload as Kind/namespace/name. If Workload is empty, the entry is the
-                              sum of all unlisted workloads.
+                            description: Workload identifies the workload as Kind/namespace/name.
                             maxLength: 600
                             type: string
                         required:
@@ -1171,9 +1157,9 @@ spec:
                 x-kubernetes-list-type: map
               anonymousPullSecrets:
                 description: |-
-                  AnonymousPullSecrets lists pull secrets that contain no credentials for Docker Hub. Pace adds a
-                  secret when Docker Hub throttles a pod that uses it as an anonymous client. Pace's automatic
-                  PullBudget for Docker Hub covers pods that have no pull secrets, or only secrets from this list.
+                  AnonymousPullSecrets lists pull secrets that contain no credentials for Docker Hub. Pace adds a secret when Docker Hub
+                  throttles its pod as an anonymous client. Pace's automatic PullBudget for Docker Hub covers pods that have no pull
+                  secrets, or only secrets from this list.
                 items:
                   description: AnonymousPullSecret is a pull secret whose pods pull
                     from Docker Hub anonymously.
@@ -1183,9 +1169,8 @@ spec:
                       maxLength: 317
                       type: string
                     until:
-                      description: |-
-                        Until is when this entry expires. The entry is extended if Docker Hub again throttles a pod with
-                        this Secret as an anonymous client.
+                      description: Until is when this entry expires. Further throttling
+                        extends it.
                       format: date-time
                       type: string
                   required:
@@ -1428,9 +1413,8 @@ spec:
                 - worst
                 type: object
               evictions:
-                description: |-
-                  Evictions records recent evictions by workload, so that their limit holds across a change of
-                  leader.
+                description: Evictions records recent evictions by workload, so that
+                  their limit survives a change of leader.
                 items:
                   description: WorkloadEvictions records Pace's recent evictions in
                     one workload.
@@ -1445,8 +1429,8 @@ spec:
                         it, all count until an hour after Last.
                       properties:
                         counts:
-                          description: Counts has the requests of each period before
-                            that of the latest request, the latest period first.
+                          description: Counts lists the requests in each earlier period,
+                            the latest period first.
                           items:
                             format: int32
                             type: integer
@@ -1473,16 +1457,16 @@ spec:
                             to reach.
                           type: string
                         failures:
-                          description: Failures is the number of restarts in a row
-                            that did not. Pace gives up at 2.
+                          description: Failures is the number of consecutive restarts
+                            that did not improve the spread. Pace gives up at 2.
                           format: int32
                           type: integer
                         node:
                           description: Node is the node that Pace chose for the replacement.
                           type: string
                         pairs:
-                          description: Pairs is the number of pairs of those pods
-                            that shared a node. A restart must lower it.
+                          description: Pairs is the number of pairs of pods that shared
+                            a node before the restart. A restart must lower it.
                           format: int64
                           type: integer
                         pod:
@@ -1566,7 +1550,7 @@ spec:
                           type: string
                         unnamed:
                           description: Unnamed is the number of further workloads,
-                            for whose names the status has no room.
+                            whose names do not fit in the status.
                           format: int32
                           type: integer
                         workloads:
@@ -1737,9 +1721,8 @@ spec:
                 type: array
               scaleUps:
                 description: |-
-                  ScaleUps lists the pools that grow while this PullBudget is short of pulls. A finished scale-up
-                  stays for an hour if pods passed unguarded, and longer if the autoscaler ignored gated pods. The
-                  next leader continues from this list.
+                  ScaleUps lists the pools that grow while this PullBudget is short of pulls. A finished scale-up stays for an hour if
+                  pods passed unguarded, and longer if the autoscaler ignored gated pods.
                 items:
                   description: |-
                     ScaleUpStatus is the state of a pool that grows while pulls are short. A pool is the set of nodes

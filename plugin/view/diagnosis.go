@@ -122,16 +122,16 @@ type DiagnosedCluster struct {
 	Architectures []Counted `json:"architectures"`
 	// Runtimes lists the container runtimes of the nodes, with the most common first.
 	Runtimes []RuntimeCost `json:"runtimes"`
-	// Controller is the state of Pace's controller: working, silent or absent. Silent means that the controller is
+	// Controller gives the state of Pace's controller: working, silent or absent. Silent means that the controller is
 	// installed but down.
 	Controller string `json:"controller"`
 }
 
 // Counted is a value and the number of times that it occurs.
 type Counted struct {
-	// Name is the CPU architecture of the counted nodes, or the Reason why the counted pods are waiting.
+	// Name is what is counted: a CPU architecture, or the Reason why pods are held.
 	Name string `json:"name"`
-	// Count is the number of nodes with that CPU architecture, or the number of pods that are waiting for that Reason.
+	// Count is the number of nodes or pods.
 	Count int `json:"count"`
 }
 

@@ -93,10 +93,13 @@ type (
 		P99 time.Duration `json:"p99" want:"1ns..24h"`
 	}
 	Uniform struct {
+		// Min is the shortest duration.
 		Min time.Duration `json:"min" want:"0..24h"`
+		// Max is the longest duration.
 		Max time.Duration `json:"max" want:"0..24h"`
 	}
 	Exponential struct {
+		// Mean is the average duration.
 		Mean time.Duration `json:"mean" want:"0..24h"`
 	}
 )

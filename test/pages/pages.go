@@ -25,8 +25,7 @@ func API(crds []*apiextensionsv1.CustomResourceDefinition) string {
 		schema := crd.Spec.Versions[0].Schema.OpenAPIV3Schema
 		fmt.Fprintf(&b, "\n## %s\n\n%s\n", crd.Spec.Names.Kind, paragraph(schema.Description))
 		for _, part := range []string{"spec", "status"} {
-			fmt.Fprintf(&b, "\n### %s.%s\n\n| field | type | meaning |\n| --- | --- | --- |\n", crd.Spec.Names.Kind, part)
-			fields(&b, part, schema.Properties[part])
+			fmt.Fprintf(&b, "\n### %s.%s\n\n%s", crd.Spec.Names.Kind, part, fields(part, schema.Properties[part], nil))
 			if all := rules(schema.Properties[part]); len(all) > 0 {
 				b.WriteString("\nThe API server enforces these validation rules:\n\n" + strings.Join(all, ""))
 			}
@@ -39,25 +38,9 @@ func API(crds []*apiextensionsv1.CustomResourceDefinition) string {
 	return b.String()
 }
 
-// fields writes a row for each field below a path, in order of their names.
-func fields(b *strings.Builder, path string, schema apiextensionsv1.JSONSchemaProps) {
-	for _, name := range slices.Sorted(maps.Keys(schema.Properties)) {
-		field := schema.Properties[name]
-		full := path + "." + name
-		fmt.Fprintf(b, "| `%s` | %s | %s |\n", full, kindOf(field), cell(field.Description))
-		if documentedByKubernetes(name) {
-			continue
-		}
-		fields(b, full, field)
-		if field.Items != nil && field.Items.Schema != nil {
-			fields(b, full+"[]", *field.Items.Schema)
-		}
-	}
-}
-
 // documentedByKubernetes reports whether a field has a type of Kubernetes, so the page needs no rows for what is in it.
 func documentedByKubernetes(name string) bool {
-	return name == "conditions" || name == "tolerations" || strings.HasSuffix(name, "Selector")
+	return name == "conditions" || name == "tolerations" || name == "imagePullSecrets" || strings.HasSuffix(name, "Selector")
 }
 
 func kindOf(field apiextensionsv1.JSONSchemaProps) string {

@@ -15,11 +15,11 @@ import (
 // Result returns the page about results of simulations. source is the file that declares their types.
 func Result(source []byte) (string, error) {
 	b, err := typePage(reflect.TypeFor[report.Result](), "This is the output of `simulate FILE` with `-o json` or `-o yaml`. %s", source)
-	b.WriteString("\n## Metrics\n\nYou can use these metrics in goals, `sweep` and `solve`. A goal counts as missed if its metric is null.\n\n| metric | unit |\n| --- | --- |\n")
+	b.WriteString("\n## Metrics\n\nYou can use these metrics in goals, `sweep` and `solve`. A goal counts as missed if its metric is null. For a metric in seconds,\nyou can also write a duration such as 25m.\n\n| metric | unit |\n| --- | --- |\n")
 	for _, m := range report.Metrics() {
 		unit := cmp.Or(m.Unit, "a ratio")
 		if m.Seconds() {
-			unit = "seconds, or a duration such as 25m"
+			unit = "seconds"
 		}
 		fmt.Fprintf(b, "| `%s` | %s |\n", m.Name, unit)
 	}
@@ -29,7 +29,7 @@ func Result(source []byte) (string, error) {
 // Plan returns the page about the JSON of plan. sources are the files that declare its types.
 func Plan(sources ...[]byte) (string, error) {
 	b, err := typePage(reflect.TypeFor[report.Plan](), "This is the output of `plan` with `-o json` or `-o yaml`. %s See [the guide](../plan.md).\n\n"+
-		"**The result `Hold` is good news here**, and the exit code is 0. In the JSON of `cost` and `check`, `hold` means that pods would wait.", sources...)
+		"**The result `Hold` means that the pulls succeed**, and the exit code is 0. In the JSON of `cost` and `check`, `hold` means that pods would wait.", sources...)
 	return b.String(), err
 }
 
@@ -45,22 +45,28 @@ func Diagnosis(source []byte) (string, error) {
 func typePage(t reflect.Type, text string, sources ...[]byte) (*strings.Builder, error) {
 	s, err := sourceOf(sources...)
 	b := &strings.Builder{}
-	fmt.Fprintf(b, generated+"# "+t.Name()+"\n\n"+text+"\n\n| field | type | meaning |\n| --- | --- | --- |\n", s.Comment(t.Name(), ""))
-	s.rows(b, t, "")
+	fmt.Fprintf(b, generated+"# "+t.Name()+"\n\n"+text+"\n\n"+tableHead, s.Comment(t.Name(), ""))
+	s.rows(b, t, "", map[reflect.Type]string{})
 	return b, err
 }
 
-// rows writes a row for each field of a type. Fields of inner types follow if the source declares them.
-func (s Source) rows(b *strings.Builder, t reflect.Type, path string) {
+// rows writes a row for each field of a type. Fields of inner types follow if the source declares them, unless
+// first has a path at which they were already listed.
+func (s Source) rows(b *strings.Builder, t reflect.Type, path string, first map[reflect.Type]string) {
 	for f := range t.Fields() {
 		tag, _, _ := strings.Cut(f.Tag.Get("json"), ",")
 		if tag == "" || tag == "-" {
 			continue
 		}
 		kind, inner, suffix := kindInJSON(f.Type)
-		fmt.Fprintf(b, "| `%s%s` | %s | %s |\n", path, tag, kind, cell(s.Comment(t.Name(), f.Name)))
+		text := meaning(f.Name, s.Comment(t.Name(), f.Name))
+		if first[inner] != "" {
+			text, inner = text+sameFields(first[inner]), nil
+		}
+		fmt.Fprintf(b, "| `%s%s` | %s | %s |\n", path, tag, kind, text)
 		if inner != nil && s.Comment(inner.Name(), "") != "" {
-			s.rows(b, inner, path+tag+suffix+".")
+			first[inner] = path + tag + suffix
+			s.rows(b, inner, first[inner]+".", first)
 		}
 	}
 }

@@ -14,7 +14,6 @@ import (
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
-	"github.com/pullpace/pace/simulate/report"
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
@@ -42,14 +41,10 @@ To learn how to write a scenario, see [the guide](../simulate.md).
 - As in a new installation, Pace taints new nodes only if a policy sets ` + "`nodes: {hold: true}`" + `.
 - If a policy omits ` + "`placement`" + `, Pace rebalances and makes no spare copies, as in a new installation. To turn rebalancing off,
   set ` + "`placement: {}`" + `.
-
-## metadata
-
-| field | type | meaning |
-| --- | --- | --- |
+- A default that comes from another program names its source. Defaults marked *assumed* were not measured, so set
+  the values of your own nodes.
+- Goals can name [these metrics](result.md#metrics).
 `)
-	fields(&b, "metadata", schema.Properties["metadata"])
-	b.WriteString("\n## spec\n\n| field | type | meaning |\n| --- | --- | --- |\n")
 	spec := schema.Properties["spec"]
 	pace := spec.Properties["policies"].Items.Schema.Properties["pace"]
 	for _, part := range []string{"policy", "budgets"} { // their fields are on the page about the API
@@ -57,12 +52,13 @@ To learn how to write a scenario, see [the guide](../simulate.md).
 		short.Properties, short.AdditionalProperties = nil, nil
 		pace.Properties[part] = short
 	}
-	fields(&b, "spec", spec)
-	b.WriteString("\n## Metrics that goals may name\n\nThe result has these metrics for each policy.\n\n| metric | unit |\n| --- | --- |\n")
-	for _, m := range report.Metrics() {
-		fmt.Fprintf(&b, "| `%s` | %s |\n", m.Name, cell(m.Unit))
-	}
-	return b.String()
+	distribution := spec.Properties["registries"].Items.Schema.Properties["rtt"]
+	b.WriteString("\n## metadata\n\n" + fields("metadata", schema.Properties["metadata"], nil))
+	b.WriteString("\n## spec\n\n" + fields("spec", spec, map[string]string{shape(distribution): "[distribution](#distribution)"}))
+	b.WriteString("\n## Distribution\n\nA distribution gives a random duration. Set one of its four fields, as in `{lognormal: {p50: 45s, p99: 110s}}`.\n\n")
+	b.WriteString(fields("", distribution, nil))
+	// The schema keeps these sources in full, because an editor shows one field at a time.
+	return strings.NewReplacer(" (scenario).", ".", "(assumed, not measured; set the value of your nodes)", "(assumed)").Replace(b.String())
 }
 
 type schema = apiextensionsv1.JSONSchemaProps

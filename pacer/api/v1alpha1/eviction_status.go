@@ -28,7 +28,7 @@ type WorkloadEvictions struct {
 
 // EarlierEvictions divides a workload's recent evictions into periods of five minutes.
 type EarlierEvictions struct {
-	// Counts has the requests of each period before that of the latest request, the latest period first.
+	// Counts lists the requests in each earlier period, the latest period first.
 	// +kubebuilder:validation:MaxItems=12
 	Counts []int32 `json:"counts"`
 }
@@ -43,9 +43,9 @@ type RebalancingStatus struct {
 	Node string `json:"node,omitempty"`
 	// Pods is the number of running pods before the restart.
 	Pods int32 `json:"pods"`
-	// Pairs is the number of pairs of those pods that shared a node. A restart must lower it.
+	// Pairs is the number of pairs of pods that shared a node before the restart. A restart must lower it.
 	Pairs int64 `json:"pairs"`
-	// Failures is the number of restarts in a row that did not. Pace gives up at 2.
+	// Failures is the number of consecutive restarts that did not improve the spread. Pace gives up at 2.
 	Failures int32 `json:"failures,omitempty"`
 	// Avoid is the last node that a replacement failed to reach.
 	Avoid string `json:"avoid,omitempty"`

@@ -24,7 +24,7 @@ type HoldEntry struct {
 	Account string `json:"account,omitempty"`
 	// Workloads identifies the pods' workloads as Kind/namespace/name.
 	Workloads []string `json:"workloads,omitempty"`
-	// Unnamed is the number of further workloads, for whose names the status has no room.
+	// Unnamed is the number of further workloads, whose names do not fit in the status.
 	Unnamed int32 `json:"unnamed,omitempty"`
 	// Pods is the number of held pods.
 	Pods int32 `json:"pods"`

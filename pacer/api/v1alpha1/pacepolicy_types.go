@@ -164,11 +164,10 @@ type PacePolicySpec struct {
 	// start immediately, and their pulls may be throttled. Defaults to 10000.
 	// +kubebuilder:validation:Minimum=1
 	MaxGatedPerNamespace *int32 `json:"maxGatedPerNamespace,omitempty"`
-	// DeleteFirst determines how Pace handles Deployments with maxUnavailable above zero. With
-	// SurgeOnly, the default, Pace sets maxUnavailable to 0 if a rollout starts while quota is low.
-	// Pace restores maxUnavailable once none of the Deployment's pods are held. With Pause, Pace
-	// pauses the Deployment until there is enough quota for its first pods. With Never, Pace leaves
-	// the Deployment unchanged.
+	// DeleteFirst determines how Pace handles Deployments with maxUnavailable above zero. With SurgeOnly, the default, Pace
+	// sets maxUnavailable to 0 if a rollout starts while quota is low. Pace restores maxUnavailable once none of the
+	// Deployment's pods are held. With Pause, Pace pauses the Deployment until there is enough quota for its first pods.
+	// With Never, Pace leaves it unchanged.
 	DeleteFirst DeleteFirst `json:"deleteFirst,omitempty"`
 	// PullFirst configures when a running pod is kept until the images of its replacement are pulled.
 	PullFirst *PullFirst `json:"pullFirst,omitempty"`
@@ -189,9 +188,8 @@ type PacePolicySpec struct {
 	Rollouts *Rollouts `json:"rollouts,omitempty"`
 	// Audit configures the daily check of whether images can still be pulled.
 	Audit *Audit `json:"audit,omitempty"`
-	// DefaultClass is the class of pods whose PriorityClass is not listed in classes. A class sets a
-	// pod's priority in the queue for pulls. Defaults to rollout. Pods without an owner reference get
-	// the lowest-priority class, ci.
+	// DefaultClass is the class of pods whose PriorityClass is not listed in classes. Defaults to rollout. Pods without an
+	// owner reference get the lowest-priority class, ci.
 	DefaultClass Class `json:"defaultClass,omitempty"`
 	// Classes maps PriorityClasses to Pace's classes, which set a pod's priority in the queue for
 	// pulls.
@@ -261,15 +259,13 @@ type Placement struct {
 	// are short. Pace marks them as unschedulable, so that the autoscaler adds nodes, and then fills
 	// each new node with few images. With Never, Pace releases such pods at once.
 	NewNodes Follow `json:"newNodes,omitempty"`
-	// SpareCopies pre-pulls the images of each workload onto additional nodes. If any one node is
-	// lost, its pods then fit on nodes that already have their images. Pace creates PrePull resources
-	// for the spare copies. These pre-pulls use only spare quota (at most a tenth of the rate limit,
-	// and only if half of it would outlast a rollout of all workloads), and stop when disks are full.
+	// SpareCopies pre-pulls the images of each workload onto additional nodes. If any one node is lost, its pods then fit on
+	// nodes that already have their images. Pace creates PrePull resources for the copies. They use only spare quota, at
+	// most a tenth of the rate limit, and stop when disks are full.
 	SpareCopies bool `json:"spareCopies,omitempty"`
-	// Rebalance spreads out workloads that Pace concentrated on a few nodes to save pulls. When there
-	// is spare quota, Pace pre-pulls their images onto more nodes and then evicts their pods one at a
-	// time. Each eviction restarts a running pod. Pace uses the Eviction API, so PodDisruptionBudgets
-	// are respected, and never evicts a pod that has a do-not-evict annotation or local storage.
+	// Rebalance spreads out workloads that Pace concentrated on a few nodes to save pulls. When there is spare quota, Pace
+	// pre-pulls their images onto more nodes and then evicts their pods one at a time. Each eviction restarts a running pod.
+	// Pace respects PodDisruptionBudgets, and never evicts a pod that has a do-not-evict annotation or local storage.
 	// Without Rebalance, Pace concentrates a workload only to avoid a wait of ten minutes or more.
 	Rebalance bool `json:"rebalance,omitempty"`
 	// EvictWithEmptyDir lets Pace evict running pods that have emptyDir volumes, as Karpenter does.
@@ -320,10 +316,9 @@ type Nodes struct {
 
 // Rollouts configures what Pace does to Argo Rollouts.
 type Rollouts struct {
-	// AbortBadImage aborts a Rollout if one of its images is missing, denied or built for another
-	// platform. Pace aborts the Rollout even if it has no analysis, or if Argo ignores the analysis
-	// because pods are missing (as with Istio's subset routing). AbortBadImage requires Enforce mode
-	// and the role in manifests/integrations/argo-rollouts.
+	// AbortBadImage aborts a Rollout if one of its images is missing, denied or built for another platform. It does so even
+	// if the Rollout has no analysis, or if Argo ignores the analysis, as with Istio's subset routing. AbortBadImage
+	// requires Enforce mode and the role in manifests/integrations/argo-rollouts.
 	AbortBadImage bool `json:"abortBadImage,omitempty"`
 }
 
@@ -365,9 +360,9 @@ type PacePolicyStatus struct {
 	GateAskedAt *metav1.Time `json:"gateAskedAt,omitempty"`
 	// AutoscalerNamespace is the namespace in which Pace has found the status of cluster-autoscaler.
 	AutoscalerNamespace string `json:"autoscalerNamespace,omitempty"`
-	// Conditions are Ready, GateActive and NoneSlipped. The NodesHeld condition is added if the policy
-	// taints new nodes. The Overlapped condition is added if an older policy applies to some of this
-	// policy's pods. The PacingWithheld condition is added if the policy asks for pacing in an installation without it.
+	// Conditions are Ready, GateActive and NoneSlipped. NodesHeld is added if the policy taints new nodes. Overlapped is
+	// added if an older policy applies to some of its pods. PacingWithheld is added if the policy asks for pacing in an
+	// installation without it.
 	// +listType=map
 	// +listMapKey=type
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
@@ -412,8 +407,8 @@ type ShadowCounts struct {
 	// Paged is the number of pods that would have been held for 15 minutes, long enough to fire the
 	// common KubePodNotReady alert.
 	Paged int64 `json:"paged,omitempty"`
-	// Evicted is the number of pods that would have been evicted while they waited for a registry. Restarts to
-	// rebalance a workload are not counted, because Shadow mode concentrates no workload.
+	// Evicted is the number of pods that would have been evicted while they waited for a registry. Restarts to rebalance a
+	// workload are not counted.
 	Evicted int64 `json:"evicted,omitempty"`
 	// LongestSeconds is the longest time that a pod would have been held.
 	LongestSeconds int64 `json:"longestSeconds,omitempty"`

@@ -28,18 +28,16 @@ type PullBudgetStatus struct {
 	Crowded *CrowdedStatus `json:"crowded,omitempty"`
 	// NotEvicted lists the workloads whose waiting pods Pace does not replace, and why.
 	NotEvicted *NotEvictedStatus `json:"notEvicted,omitempty"`
-	// Evictions records recent evictions by workload, so that their limit holds across a change of
-	// leader.
+	// Evictions records recent evictions by workload, so that their limit survives a change of leader.
 	// +kubebuilder:validation:MaxItems=2000
 	Evictions []WorkloadEvictions `json:"evictions,omitempty"`
-	// ScaleUps lists the pools that grow while this PullBudget is short of pulls. A finished scale-up
-	// stays for an hour if pods passed unguarded, and longer if the autoscaler ignored gated pods. The
-	// next leader continues from this list.
+	// ScaleUps lists the pools that grow while this PullBudget is short of pulls. A finished scale-up stays for an hour if
+	// pods passed unguarded, and longer if the autoscaler ignored gated pods.
 	// +kubebuilder:validation:MaxItems=100
 	ScaleUps []ScaleUpStatus `json:"scaleUps,omitempty"`
-	// AnonymousPullSecrets lists pull secrets that contain no credentials for Docker Hub. Pace adds a
-	// secret when Docker Hub throttles a pod that uses it as an anonymous client. Pace's automatic
-	// PullBudget for Docker Hub covers pods that have no pull secrets, or only secrets from this list.
+	// AnonymousPullSecrets lists pull secrets that contain no credentials for Docker Hub. Pace adds a secret when Docker Hub
+	// throttles its pod as an anonymous client. Pace's automatic PullBudget for Docker Hub covers pods that have no pull
+	// secrets, or only secrets from this list.
 	// +kubebuilder:validation:MaxItems=256
 	AnonymousPullSecrets []AnonymousPullSecret `json:"anonymousPullSecrets,omitempty"`
 	// Conditions are Ready, Reading, Flowing, OwnImageApart, Sufficient, PullSecretsPaced, NodesRequested
@@ -56,8 +54,7 @@ type AnonymousPullSecret struct {
 	// Secret identifies the Secret as namespace/name.
 	// +kubebuilder:validation:MaxLength=317
 	Secret string `json:"secret"`
-	// Until is when this entry expires. The entry is extended if Docker Hub again throttles a pod with
-	// this Secret as an anonymous client.
+	// Until is when this entry expires. Further throttling extends it.
 	Until metav1.Time `json:"until"`
 }
 
@@ -199,9 +196,9 @@ type AccountStatus struct {
 	// limit), Lost (the registry stopped reporting its limit), Stale (the registry does not respond)
 	// or Mismatch (see the doubt field). Grade is empty before the first probe.
 	Grade string `json:"grade,omitempty"`
-	// Doubt explains why probes may be measuring a different account from the one that pulls use.
-	// The value Source means that the registry reports an IP address although credentials are
-	// configured. The value Unseen means that pulls do not reduce the reported quota.
+	// Doubt explains why probes may be measuring a different account from the one that pulls use. Source means that the
+	// registry reports an IP address although credentials are configured. Unseen means that pulls do not reduce the reported
+	// quota.
 	Doubt string `json:"doubt,omitempty"`
 	// Limit is the registry's rate limit: the quota for one window.
 	Limit int64 `json:"limit"`
@@ -252,8 +249,8 @@ type AccountStatus struct {
 	StartRate *StartRate `json:"startRate,omitempty"`
 	// InFlight is the number of pulls that are running or about to start.
 	InFlight int32 `json:"inFlight,omitempty"`
-	// Headroom is the quota that new pods can use without being gated, while the account is far from
-	// its rate limit. If Headroom is zero, every new pod is gated until the controller releases it.
+	// Headroom is the quota that new pods can use without being gated, while the account is far from its rate limit. At
+	// zero, every new pod is gated.
 	Headroom int64 `json:"headroom,omitempty"`
 	// Available is the quota that pods of each priority class can use now.
 	// +listType=map
@@ -284,9 +281,8 @@ type AccountStatus struct {
 	// Opened is true if Pace has failed open, because the registry stopped reporting its rate limit at
 	// least one window ago. Pace then releases pods one at a time, at the last known rate.
 	Opened bool `json:"opened,omitempty"`
-	// ProbesChargedSince is when Pace detected that the registry counts HEAD requests against the
-	// quota. Pace has not probed the registry since then. The field is absent unless probes are known
-	// to use quota.
+	// ProbesChargedSince is when Pace detected that the registry counts HEAD requests against the quota. Pace has not probed
+	// the registry since then.
 	ProbesChargedSince *metav1.Time `json:"probesChargedSince,omitempty"`
 	// HeadWhenEmpty is how the registry answered a HEAD request while no quota remained: Allow or
 	// Deny. With Deny, pods with imagePullPolicy Always are held while the quota is exhausted, even if
@@ -349,13 +345,11 @@ type ChargePerPull struct {
 	Mean string `json:"mean"`
 	// Samples is the number of pulls from which the mean was calculated.
 	Samples int32 `json:"samples"`
-	// Batches is the number of separate measurements, each of a batch of pulls, that confirmed this
-	// quota usage.
+	// Batches is the number of measurements that confirmed this quota usage.
 	Batches int32 `json:"batches,omitempty"`
 	// Most is the highest quota usage per pull that Pace measured in any batch of pulls.
 	Most int64 `json:"most,omitempty"`
-	// Shared is true if this entry measures pulls that another node should have served peer-to-peer,
-	// because that node had the image.
+	// Shared is true if this entry measures pulls that a peer should have served.
 	Shared bool `json:"shared,omitempty"`
 }
 
@@ -371,8 +365,7 @@ type SpentBucket struct {
 
 // UseStatus is the quota that one workload used in the window.
 type UseStatus struct {
-	// Workload identifies the workload as Kind/namespace/name. If Workload is empty, the entry is the
-	// sum of all unlisted workloads.
+	// Workload identifies the workload as Kind/namespace/name.
 	// +kubebuilder:validation:MaxLength=600
 	Workload string `json:"workload,omitempty"`
 	// Units is the quota that the workload's pulls used.
@@ -401,8 +394,7 @@ type DayStatus struct {
 
 // DayUse is the quota that one workload used in the last 24 hours.
 type DayUse struct {
-	// Workload identifies the workload as Kind/namespace/name. If Workload is empty, the entry is the
-	// sum of all unlisted workloads.
+	// Workload identifies the workload as Kind/namespace/name.
 	// +kubebuilder:validation:MaxLength=600
 	Workload string `json:"workload,omitempty"`
 	// Hours is the quota that the workload's pulls used in each hour.
@@ -422,8 +414,8 @@ type BreakerStatus struct {
 	Cause string `json:"cause,omitempty"`
 	// Until is the earliest time at which Pace releases one pod as a trial.
 	Until *metav1.Time `json:"until,omitempty"`
-	// Kept is the circuit breaker's internal state, which the controller restores after a restart or a
-	// change of leader. The field is absent if no pull has failed.
+	// Kept is the circuit breaker's internal state, which the controller restores after a restart or a change of leader. It
+	// is absent if no pull has failed.
 	Kept *BreakerKept `json:"kept,omitempty"`
 }
 
@@ -489,11 +481,9 @@ type LearnedLimit struct {
 	// recently down).
 	// +kubebuilder:validation:MaxLength=32
 	Strain string `json:"strain"`
-	// MaxInFlight is the maximum number of concurrent pulls. If the field is absent, Pace does not
-	// limit concurrency, and only uses image-aware placement to reduce the number of pulls.
+	// MaxInFlight is the maximum number of concurrent pulls. If it is absent, Pace only uses image-aware placement.
 	MaxInFlight int32 `json:"maxInFlight,omitempty"`
-	// Interval is the minimum time between two pulls. Pace sets an interval if the registry cannot
-	// keep up even with one pull at a time.
+	// Interval is the minimum time between two pulls, if even one pull at a time is too much for the registry.
 	Interval *metav1.Duration `json:"interval,omitempty"`
 	// OnlyFor names a namespace if only this namespace's pulls were slow, or if the registry throttled
 	// only pulls that used this namespace's pull secrets. The measured limit then applies only to such

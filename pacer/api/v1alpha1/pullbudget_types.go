@@ -89,11 +89,10 @@ type PullBudgetSpec struct {
 	// +listType=set
 	UpstreamOf []string `json:"upstreamOf,omitempty"`
 
-	// Mirrors lists the hosts that nodes try before the registry, as in containerd's hosts.toml. Pulls
-	// that a mirror serves use no quota. If the mirror is not listed, Pace can mistake those pulls for
-	// pulls with other credentials. Pace measures a mirror's hit rate from the quota usage, even if
-	// the mirror is not listed. Pace assumes that a listed mirror serves every image that some node
-	// already has, until more than a few pulls of such images are charged or throttled.
+	// Mirrors lists the hosts that nodes try before the registry, as in containerd's hosts.toml. Pulls that a mirror serves
+	// use no quota. If the mirror is not listed, Pace can mistake those pulls for pulls with other credentials. Pace assumes
+	// that a listed mirror serves every image that some node already has, until more than a few pulls of such images are
+	// charged or throttled.
 	// +kubebuilder:validation:MaxItems=16
 	// +kubebuilder:validation:items:MaxLength=253
 	// +kubebuilder:validation:items:Pattern=`^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*(:[0-9]{1,5})?$`
@@ -136,8 +135,8 @@ type PullBudgetSpec struct {
 	// Share limits how much this cluster uses of a quota that it shares with other clusters.
 	Share *Share `json:"share,omitempty"`
 
-	// Breaker configures the circuit breaker, which holds all pods that use this quota after a 429 or
-	// when many pulls fail. Pace retries automatically, with one pod at a time.
+	// Breaker configures the circuit breaker, which holds all pods that use this quota after a 429 or when many pulls fail.
+	// Pace retries with one pod at a time.
 	Breaker *Breaker `json:"breaker,omitempty"`
 }
 
@@ -218,12 +217,11 @@ type Limit struct {
 	// declared here.
 	// +kubebuilder:default=Observed
 	Source LimitSource `json:"source,omitempty"`
-	// Counts is the unit of pulls, rate and burst: Pulls or Requests. Defaults to Pulls, with which an
-	// image pull counts once, regardless of how many manifests it requests. With Requests, Pace counts
-	// the HTTP requests of each pull, and those of each start with imagePullPolicy Always, even on a
-	// node that has the image.
+	// Counts is the unit of pulls, rate and burst: Pulls or Requests. With Pulls, the default, an image pull counts once.
+	// With Requests, Pace counts the HTTP requests of each pull, and those of each start with imagePullPolicy Always, even
+	// on a node that has the image.
 	Counts LimitUnit `json:"counts,omitempty"`
-	// Pulls is the number of pulls, or of requests, that the registry allows in any window.
+	// Pulls is the number of pulls or requests that the registry allows in any window.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=1000000000
 	Pulls int64 `json:"pulls,omitempty"`
@@ -297,24 +295,21 @@ const (
 
 // Reserve is quota that the classes batch, pre-pull and ci leave for more urgent work.
 type Reserve struct {
-	// Percent sets the size of the reserve. The reserve is three times this percentage of the rate
-	// limit, rounded down, and low-priority pods (classes batch, pre-pull and ci) cannot use it. For
+	// Percent sets the size of the reserve, which is three times this percentage of the rate limit, rounded down. For
 	// example, a value of 5 reserves 15 of 100 pulls. Defaults to 0.
 	// +kubebuilder:validation:Minimum=0
 	// +kubebuilder:validation:Maximum=30
 	Percent *int32 `json:"percent,omitempty"`
-	// Rollback is Auto or None. With Auto, low-priority pods (classes batch, pre-pull and ci) also
-	// leave enough quota to roll back all rollouts in progress. Defaults to None.
+	// Rollback is Auto or None. With Auto, low-priority pods also leave enough quota to roll back all rollouts in progress.
+	// Defaults to None.
 	Rollback RollbackReserve `json:"rollback,omitempty"`
 }
 
 // Share limits how much this cluster uses of a quota that it shares with other clusters.
 type Share struct {
-	// FractionOfRemaining is the fraction of the remaining quota that this cluster may use after each
-	// probe, such as "0.1". If limit.source is Fixed, the cluster may use this fraction of the
-	// declared limit in any window. If k clusters share the quota, set fractionOfRemaining to 1/(2k+2)
-	// and guard to k-1 in each cluster. The clusters then share the quota evenly and leave none
-	// unused. Defaults to 1.
+	// FractionOfRemaining is the fraction of the remaining quota that this cluster may use after each probe, such as "0.1".
+	// If limit.source is Fixed, the cluster may use this fraction of the declared limit in any window. If k clusters share
+	// the quota, set fractionOfRemaining to 1/(2k+2) and guard to k-1 in each cluster. Defaults to 1.
 	// +kubebuilder:validation:XValidation:rule="isQuantity(string(self)) && quantity(string(self)).isGreaterThan(quantity('0')) && !quantity(string(self)).isGreaterThan(quantity('1'))",message="share.fractionOfRemaining must be above 0 and at most 1"
 	FractionOfRemaining *resource.Quantity `json:"fractionOfRemaining,omitempty"`
 	// Guard is the number of pulls that this cluster always leaves unused. Defaults to 0.
