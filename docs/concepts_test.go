@@ -1,7 +1,6 @@
 package docs_test
 
 import (
-	"fmt"
 	"os"
 	"strconv"
 	"strings"
@@ -59,7 +58,14 @@ func row(t *testing.T, line string) []core.Units {
 func TestBudgetsOfTheConcepts(t *testing.T) {
 	t.Parallel()
 	now := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
-	for _, r := range table(t, "budgets") {
+	edgeCases := [][]core.Units{
+		{100, 100, 0, 0, 0, -1, 100, 85},
+		{100, 60, 12, 3, 10, 36, 45, 20}, // one pull more is held than batch pods may have
+		{100, 80, 0, 0, 70, -1, 80, 15},  // rollbacks reserve half of the limit at most
+		{10, 10, 0, 0, 0, -1, 10, 9},     // the reserve is rounded down
+		{100, -3, 0, 0, 0, -1, 0, 0},
+	}
+	for _, r := range append(table(t, "budgets"), edgeCases...) {
 		l := quota.New(now, quota.Settings{ReservePercent: 5, RollbackReserve: true}, false)
 		l.Read(now, quota.Observation{SentAt: now, Status: 200, Header: quota.Header{
 			Limit: r[0], HasLimit: true, Remaining: r[1], HasRemaining: true, Window: 6 * time.Hour,
@@ -77,22 +83,10 @@ func TestBudgetsOfTheConcepts(t *testing.T) {
 	}
 }
 
-func TestGrowthOfTheConcepts(t *testing.T) {
-	t.Parallel()
-	for _, r := range table(t, "growth") {
-		asks := []plan.Ask{{Account: "hub", Image: "app", Price: 1, Cold: int(r[2]), Grows: true, Room: int(r[1])}}
-		for i := range r[3] {
-			asks = append(asks, plan.Ask{Account: "hub", Image: core.Image(fmt.Sprint("agent", i)), Price: 1, Grows: true, Room: int(r[1])})
-		}
-		if got := plan.Marginal(asks, 0, int(r[0]))["hub"]; got != r[4] {
-			t.Errorf("row %v: the price is %d", r, got)
-		}
-	}
-}
-
 func TestPricesOfTheConcepts(t *testing.T) {
 	t.Parallel()
-	for _, r := range table(t, "prices") {
+	edgeCases := [][]core.Units{{1, 1, 0, 1, 1}, {5, 12, 8, 1, 5}}
+	for _, r := range append(table(t, "prices"), edgeCases...) {
 		spans := plan.Price(plan.Order{
 			Pods: int(r[0]), PerPull: plan.Span{Min: 1, Max: r[3]},
 			Nodes: []plan.NodeCount{{Account: "hub", Cold: int(r[1]), Warm: int(r[2])}},

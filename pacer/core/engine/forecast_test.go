@@ -8,7 +8,7 @@ import (
 	"github.com/pullpace/pace/pacer/core"
 )
 
-// The quota covers the five pods in each case. The gains are those of docs/reference/placement.md for a window of an hour. A series
+// The quota covers the five pods in each case. The gains are those of supply.Estimate.Forecast for a window of an hour. A series
 // that has spent 20 with these pods may ask for 40 more, and 80 are left. One that has spent 35 may ask for 70, and 65 are left.
 func TestASeriesThatHasSpentHalfOfTheQuotaCountsForMore(t *testing.T) {
 	t.Parallel()

@@ -108,6 +108,30 @@ func TestMarginalAddsUp(t *testing.T) {
 	})
 }
 
+func TestAPodWithoutCapacityCostsANewNodeWithItsDaemonSets(t *testing.T) {
+	t.Parallel()
+	const pods = 20
+	tests := map[string]struct {
+		fit, cold, daemonSets int
+		want                  core.Units
+	}{
+		"all fit on warm nodes":     {fit: 20, daemonSets: 3, want: 0},
+		"none fits":                 {want: 20},
+		"none fits, and DaemonSets": {daemonSets: 3, want: 80},
+		"five do not fit":           {fit: 15, daemonSets: 3, want: 20},
+		"all fit, one node is cold": {fit: 30, cold: 1, daemonSets: 3, want: 1},
+	}
+	for name, tc := range tests {
+		asks := []Ask{{Account: "hub", Image: "app", Price: 1, Cold: tc.cold, Grows: true, Room: tc.fit}}
+		for i := range tc.daemonSets {
+			asks = append(asks, Ask{Account: "hub", Image: core.Image(fmt.Sprint("agent", i)), Price: 1, Grows: true, Room: tc.fit})
+		}
+		if got := Marginal(asks, 0, pods)["hub"]; got != tc.want {
+			t.Errorf("%s: the cost is %d, want %d", name, got, tc.want)
+		}
+	}
+}
+
 func TestFairnessEarnsNothingByIdling(t *testing.T) {
 	t.Parallel()
 	f := Fair{}

@@ -66,7 +66,6 @@ func (a *account) estimate() *Estimate {
 
 func (a *account) wait() time.Duration { return a.estimate().Wait(Demand{Units: 8, Pulls: 8}) }
 
-// The waits are those of the table "The gain" in docs/reference/placement.md.
 func TestStateAndWait(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {
