@@ -120,7 +120,7 @@ corpus: ## days of plain workloads, ordinary workloads, scale-ups, outages, shor
 	$(GO) run ./test/corpus -mixed $(or $(DAYS),1-600)
 
 .PHONY: figures
-figures: ## measure the simulated tables of the manual again, and write them into its pages
+figures: ## measure the simulated tables of docs/benchmarks.md again, and write them into that page
 	$(GO) run ./test/corpus -figures
 
 .PHONY: vuln

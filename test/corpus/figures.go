@@ -6,19 +6,15 @@ import (
 	"fmt"
 )
 
-// writeFigures measures the tables of the manual, and writes them into its pages. README.md here names the same seeds.
-func writeFigures(ctx context.Context, pages ...string) error {
+// writeFigures measures the tables of the benchmarks, and writes them into their page. README.md here names the same seeds.
+func writeFigures(ctx context.Context, page string) error {
 	f := figures{}
 	for _, measure := range []func(context.Context) error{f.addOrdinary, f.addSurges, f.addShortLimits, f.addOutages, f.addSettings, f.addMixed} {
 		if err := measure(ctx); err != nil {
 			return err
 		}
 	}
-	var errs []error
-	for _, page := range pages {
-		errs = append(errs, f.writeInto(page))
-	}
-	return errors.Join(errs...)
+	return f.writeInto(page)
 }
 
 // remedies is the same days with Pace, and with a mirror in its place.
@@ -66,10 +62,6 @@ func (f figures) addOrdinary(ctx context.Context) error {
 	f.addRow("ordinary", days.row("**all of these**", isDelayed)...)
 	f.addRow("ordinary", days.row("**days without such a delay**", isCalm)...)
 
-	f.addRow("headline", days.row("any registry trouble delays pods", isDelayed)...)
-	f.addRow("headline", days.row("that trouble is a quota like Docker Hub's", delayedBy(quotaTrouble))...)
-	f.addRow("headline", days.row("the registry delays pods little or not at all", isCalm)...)
-
 	all := totalsOf(days.paced)
 	f.addRow("ordinary-totals", ratioCell(all.throttled), ratioCell(summarizeOrdinary(days.paced, 0).worst), countCell(all.price.outages), countCell(all.price.saved))
 	return nil
@@ -91,7 +83,6 @@ func (f figures) addSurges(ctx context.Context) error {
 	f.addRow("surges", days.row("limits pulls per minute", delayedBy(minuteTrouble))...)
 	f.addRow("surges", days.row("has a quota that covers the scale-up", delayedBy(ampleQuota))...)
 	f.addRow("surges", days.row("is behind a mirror already", delayedBy(mirroredQuota))...)
-	f.addRow("headline", days.row("an autoscaler multiplies the nodes on such a quota", delayedBy(quotaTrouble))...)
 	return nil
 }
 

@@ -41,7 +41,7 @@
 // faults, others who use up the whole limit. It lists the days on which pods are ready later than without Pace, by the
 // last pod and by the mean of all.
 //
-// With -figures it measures the simulated tables of README.md and docs/benchmarks.md, and writes them into these pages.
+// With -figures it measures the simulated tables of docs/benchmarks.md, and writes them into that page.
 package main
 
 import (
@@ -108,7 +108,7 @@ func main() {
 	flag.StringVar(&s.keep, "keep", "", "`folder` that keeps the days, as scenarios for kubectl pace simulate")
 	flag.BoolVar(&s.mirror, "mirror", false, "with -ordinary or -surges, try a pull-through cache with the running images in place of Pace")
 	flag.BoolVar(&s.verbose, "v", false, "print each day when it is done, and how long it took")
-	flag.BoolVar(&s.figures, "figures", false, "measure the tables of the manual instead, and write them into its pages")
+	flag.BoolVar(&s.figures, "figures", false, "measure the tables of docs/benchmarks.md instead, and write them into that page")
 	flag.Parse()
 	if err := run(ctx, s); err != nil {
 		fmt.Fprintln(os.Stderr, "corpus:", err)
@@ -177,7 +177,7 @@ func run(ctx context.Context, s settings) error {
 		return err
 	}
 	if s.figures {
-		return writeFigures(ctx, "README.md", "docs/benchmarks.md")
+		return writeFigures(ctx, "docs/benchmarks.md")
 	}
 	seeds, err := parseSeeds(cmp.Or(s.ordinaryDays, s.surgeDays, s.mixedDays, s.outageDays, s.shortDays, s.nodeDays, s.oddDays, s.days))
 	if err != nil {
