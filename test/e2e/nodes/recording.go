@@ -31,7 +31,7 @@ const recordings = "test/earlier/stored/testdata"
 // RecordingPlans has a case for each commit whose stored objects are tested. It runs that commit, and writes them into the repository.
 func RecordingPlans() []stage.Plan {
 	var cases []stage.Case
-	for _, commit := range []string{"715aefe1", "4e9af97f", "b3f96ffe", "b80d9640", "387acc70", stage.NewestCommit} {
+	for _, commit := range []string{"715aefe1", "4e9af97f", "b3f96ffe", "b80d9640", "387acc70", "89eb67c1", stage.NewestCommit} {
 		record := func(ctx context.Context, s *stage.Stage, earlier ground.Earlier, _ *suite.Report) error {
 			if err := installEarlier(ctx, s, earlier); err != nil {
 				return err

@@ -17,7 +17,7 @@ import (
 // Upgrades on a cluster start from the oldest and the newest commit whose interfaces Pace keeps. test/earlier/stored covers those between.
 const (
 	OldestCommit = "0996a1be"
-	NewestCommit = "89eb67c1"
+	NewestCommit = "cdd9045a"
 )
 
 // An Upgrade is what a case does with an earlier version of Pace.

@@ -4,7 +4,7 @@
 // testdata/cases.txt and testdata/manifests.txtar list the runs. testdata/recorded has what each earlier commit did, so the
 // tests build no earlier commit. After you add a case, record each commit again. To add a commit, record it once:
 //
-//	go test ./test/earlier/commands -run TestRecord -timeout 30m -record 0996a1be,715aefe1,4e9af97f,b3f96ffe,b80d9640,387acc70,89eb67c1
+//	go test ./test/earlier/commands -run TestRecord -timeout 30m -record 0996a1be,715aefe1,4e9af97f,b3f96ffe,b80d9640,387acc70,89eb67c1,cdd9045a
 //
 // A recording copies this folder into that commit and runs it there, so this package may use only names that the commit exports.
 //

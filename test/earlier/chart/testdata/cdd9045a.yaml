@@ -1,0 +1,714 @@
+defaults:
+- object ClusterRole/pace-admin
+- object ClusterRole/pace-edit
+- object ClusterRole/pace-metrics
+- object ClusterRole/pace-view
+- object ClusterRole/pacer
+- object ClusterRole/pacer-evictions
+- object ClusterRole/pacer-failsafe
+- object ClusterRole/pacer-prepulls
+- object ClusterRole/pacer-registries
+- object ClusterRole/pacer-replacements
+- object ClusterRole/pacer-rollouts
+- object ClusterRole/pacer-selectors
+- object ClusterRoleBinding/pace-view
+- object ClusterRoleBinding/pacer
+- object ClusterRoleBinding/pacer-evictions
+- object ClusterRoleBinding/pacer-failsafe
+- object ClusterRoleBinding/pacer-prepulls
+- object ClusterRoleBinding/pacer-registries
+- object ClusterRoleBinding/pacer-replacements
+- object ClusterRoleBinding/pacer-rollouts
+- object ClusterRoleBinding/pacer-selectors
+- object CustomResourceDefinition/pacepolicies.pullpace.dev
+- object CustomResourceDefinition/prepulls.pullpace.dev
+- object CustomResourceDefinition/pullbudgets.pullpace.dev
+- object Deployment/pacer
+- object Deployment/pacer-failsafe
+- object MutatingWebhookConfiguration/pacer
+- object Namespace/pullpace-system
+- object PodDisruptionBudget/pacer
+- object ResourceQuota/pacer-priority
+- object Role/pace-heartbeat
+- object Role/pacer
+- object Role/pacer-failsafe
+- object Role/pacer-probe
+- object RoleBinding/pace-heartbeat
+- object RoleBinding/pacer
+- object RoleBinding/pacer-failsafe
+- object RoleBinding/pacer-probe
+- object Service/pacer
+- object ServiceAccount/pacer
+- object ServiceAccount/pacer-failsafe
+- object ServiceAccount/pacer-probe
+- object ValidatingAdmissionPolicy/pacer-creates
+- object ValidatingAdmissionPolicy/pacer-failing-holds
+- object ValidatingAdmissionPolicy/pacer-own-namespace
+- object ValidatingAdmissionPolicy/pacer-prepulls
+- object ValidatingAdmissionPolicy/pacer-replacements
+- object ValidatingAdmissionPolicy/pacer-updates
+- object ValidatingAdmissionPolicyBinding/pacer-creates
+- object ValidatingAdmissionPolicyBinding/pacer-failing-holds
+- object ValidatingAdmissionPolicyBinding/pacer-own-namespace
+- object ValidatingAdmissionPolicyBinding/pacer-prepulls
+- object ValidatingAdmissionPolicyBinding/pacer-replacements
+- object ValidatingAdmissionPolicyBinding/pacer-updates
+- permission Group/system:authenticated in pullpace-system may get leases.coordination.k8s.io
+  pullpace-failsafe
+- permission Group/system:authenticated in pullpace-system may get leases.coordination.k8s.io
+  pullpace-turn
+- permission Group/system:authenticated may get pacepolicies.pullpace.dev
+- permission Group/system:authenticated may get pacepolicies/status.pullpace.dev
+- permission Group/system:authenticated may get prepulls.pullpace.dev
+- permission Group/system:authenticated may get prepulls/status.pullpace.dev
+- permission Group/system:authenticated may get pullbudgets.pullpace.dev
+- permission Group/system:authenticated may get pullbudgets/status.pullpace.dev
+- permission Group/system:authenticated may list pacepolicies.pullpace.dev
+- permission Group/system:authenticated may list pacepolicies/status.pullpace.dev
+- permission Group/system:authenticated may list prepulls.pullpace.dev
+- permission Group/system:authenticated may list prepulls/status.pullpace.dev
+- permission Group/system:authenticated may list pullbudgets.pullpace.dev
+- permission Group/system:authenticated may list pullbudgets/status.pullpace.dev
+- permission Group/system:authenticated may watch pacepolicies.pullpace.dev
+- permission Group/system:authenticated may watch pacepolicies/status.pullpace.dev
+- permission Group/system:authenticated may watch prepulls.pullpace.dev
+- permission Group/system:authenticated may watch prepulls/status.pullpace.dev
+- permission Group/system:authenticated may watch pullbudgets.pullpace.dev
+- permission Group/system:authenticated may watch pullbudgets/status.pullpace.dev
+- permission ServiceAccount/pacer in pullpace-system may create configmaps
+- permission ServiceAccount/pacer in pullpace-system may create daemonsets.apps
+- permission ServiceAccount/pacer in pullpace-system may create deployments.apps
+- permission ServiceAccount/pacer in pullpace-system may create leases.coordination.k8s.io
+- permission ServiceAccount/pacer in pullpace-system may create pods
+- permission ServiceAccount/pacer in pullpace-system may create secrets
+- permission ServiceAccount/pacer in pullpace-system may delete configmaps
+- permission ServiceAccount/pacer in pullpace-system may delete daemonsets.apps
+- permission ServiceAccount/pacer in pullpace-system may delete deployments.apps
+- permission ServiceAccount/pacer in pullpace-system may get configmaps
+- permission ServiceAccount/pacer in pullpace-system may get leases.coordination.k8s.io
+- permission ServiceAccount/pacer in pullpace-system may get secrets
+- permission ServiceAccount/pacer in pullpace-system may list configmaps
+- permission ServiceAccount/pacer in pullpace-system may list daemonsets.apps
+- permission ServiceAccount/pacer in pullpace-system may list deployments.apps
+- permission ServiceAccount/pacer in pullpace-system may list leases.coordination.k8s.io
+- permission ServiceAccount/pacer in pullpace-system may list secrets
+- permission ServiceAccount/pacer in pullpace-system may patch configmaps
+- permission ServiceAccount/pacer in pullpace-system may patch daemonsets.apps
+- permission ServiceAccount/pacer in pullpace-system may patch deployments.apps
+- permission ServiceAccount/pacer in pullpace-system may patch leases.coordination.k8s.io
+- permission ServiceAccount/pacer in pullpace-system may patch secrets
+- permission ServiceAccount/pacer in pullpace-system may update leases.coordination.k8s.io
+- permission ServiceAccount/pacer in pullpace-system may update secrets
+- permission ServiceAccount/pacer in pullpace-system may watch configmaps
+- permission ServiceAccount/pacer in pullpace-system may watch leases.coordination.k8s.io
+- permission ServiceAccount/pacer in pullpace-system may watch secrets
+- permission ServiceAccount/pacer may create events
+- permission ServiceAccount/pacer may create events.events.k8s.io
+- permission ServiceAccount/pacer may create pods
+- permission ServiceAccount/pacer may create pods/eviction
+- permission ServiceAccount/pacer may create prepulls.pullpace.dev
+- permission ServiceAccount/pacer may create pullbudgets.pullpace.dev
+- permission ServiceAccount/pacer may create subjectaccessreviews.authorization.k8s.io
+- permission ServiceAccount/pacer may create tokenreviews.authentication.k8s.io
+- permission ServiceAccount/pacer may delete pods
+- permission ServiceAccount/pacer may delete prepulls.pullpace.dev
+- permission ServiceAccount/pacer may delete pullbudgets.pullpace.dev
+- permission ServiceAccount/pacer may get analysisruns.argoproj.io
+- permission ServiceAccount/pacer may get configmaps cluster-autoscaler-status
+- permission ServiceAccount/pacer may get daemonsets.apps
+- permission ServiceAccount/pacer may get deployments.apps
+- permission ServiceAccount/pacer may get jobs.batch
+- permission ServiceAccount/pacer may get mutatingwebhookconfigurations.admissionregistration.k8s.io
+  pacer
+- permission ServiceAccount/pacer may get namespaces
+- permission ServiceAccount/pacer may get nodeclaims.karpenter.sh
+- permission ServiceAccount/pacer may get nodepools.karpenter.sh
+- permission ServiceAccount/pacer may get nodes
+- permission ServiceAccount/pacer may get pacepolicies.pullpace.dev
+- permission ServiceAccount/pacer may get pacepolicies/status.pullpace.dev
+- permission ServiceAccount/pacer may get pods
+- permission ServiceAccount/pacer may get prepulls.pullpace.dev
+- permission ServiceAccount/pacer may get pullbudgets.pullpace.dev
+- permission ServiceAccount/pacer may get pullbudgets/status.pullpace.dev
+- permission ServiceAccount/pacer may get replicasets.apps
+- permission ServiceAccount/pacer may get rollouts.argoproj.io
+- permission ServiceAccount/pacer may get statefulsets.apps
+- permission ServiceAccount/pacer may list analysisruns.argoproj.io
+- permission ServiceAccount/pacer may list daemonsets.apps
+- permission ServiceAccount/pacer may list deployments.apps
+- permission ServiceAccount/pacer may list events
+- permission ServiceAccount/pacer may list jobs.batch
+- permission ServiceAccount/pacer may list mutatingwebhookconfigurations.admissionregistration.k8s.io
+- permission ServiceAccount/pacer may list namespaces
+- permission ServiceAccount/pacer may list nodeclaims.karpenter.sh
+- permission ServiceAccount/pacer may list nodepools.karpenter.sh
+- permission ServiceAccount/pacer may list nodes
+- permission ServiceAccount/pacer may list pacepolicies.pullpace.dev
+- permission ServiceAccount/pacer may list poddisruptionbudgets.policy
+- permission ServiceAccount/pacer may list pods
+- permission ServiceAccount/pacer may list prepulls.pullpace.dev
+- permission ServiceAccount/pacer may list pullbudgets.pullpace.dev
+- permission ServiceAccount/pacer may list replicasets.apps
+- permission ServiceAccount/pacer may list resourcequotas
+- permission ServiceAccount/pacer may list rollouts.argoproj.io
+- permission ServiceAccount/pacer may list services
+- permission ServiceAccount/pacer may list statefulsets.apps
+- permission ServiceAccount/pacer may patch deployments.apps
+- permission ServiceAccount/pacer may patch events
+- permission ServiceAccount/pacer may patch events.events.k8s.io
+- permission ServiceAccount/pacer may patch jobs.batch
+- permission ServiceAccount/pacer may patch mutatingwebhookconfigurations.admissionregistration.k8s.io
+  pacer
+- permission ServiceAccount/pacer may patch pacepolicies/status.pullpace.dev
+- permission ServiceAccount/pacer may patch pods
+- permission ServiceAccount/pacer may patch pods/status
+- permission ServiceAccount/pacer may patch prepulls/status.pullpace.dev
+- permission ServiceAccount/pacer may patch pullbudgets/status.pullpace.dev
+- permission ServiceAccount/pacer may patch replicasets.apps
+- permission ServiceAccount/pacer may update mutatingwebhookconfigurations.admissionregistration.k8s.io
+  pacer
+- permission ServiceAccount/pacer may update pacepolicies/status.pullpace.dev
+- permission ServiceAccount/pacer may update pullbudgets/status.pullpace.dev
+- permission ServiceAccount/pacer may watch analysisruns.argoproj.io
+- permission ServiceAccount/pacer may watch daemonsets.apps
+- permission ServiceAccount/pacer may watch deployments.apps
+- permission ServiceAccount/pacer may watch events
+- permission ServiceAccount/pacer may watch jobs.batch
+- permission ServiceAccount/pacer may watch mutatingwebhookconfigurations.admissionregistration.k8s.io
+- permission ServiceAccount/pacer may watch namespaces
+- permission ServiceAccount/pacer may watch nodeclaims.karpenter.sh
+- permission ServiceAccount/pacer may watch nodepools.karpenter.sh
+- permission ServiceAccount/pacer may watch nodes
+- permission ServiceAccount/pacer may watch pacepolicies.pullpace.dev
+- permission ServiceAccount/pacer may watch pods
+- permission ServiceAccount/pacer may watch prepulls.pullpace.dev
+- permission ServiceAccount/pacer may watch pullbudgets.pullpace.dev
+- permission ServiceAccount/pacer may watch replicasets.apps
+- permission ServiceAccount/pacer may watch rollouts.argoproj.io
+- permission ServiceAccount/pacer may watch statefulsets.apps
+- permission ServiceAccount/pacer-failsafe in pullpace-system may create leases.coordination.k8s.io
+- permission ServiceAccount/pacer-failsafe in pullpace-system may get leases.coordination.k8s.io
+  pullpace-failsafe
+- permission ServiceAccount/pacer-failsafe in pullpace-system may get leases.coordination.k8s.io
+  pullpace-turn
+- permission ServiceAccount/pacer-failsafe in pullpace-system may update leases.coordination.k8s.io
+  pullpace-failsafe
+- permission ServiceAccount/pacer-failsafe may create events
+- permission ServiceAccount/pacer-failsafe may create events.events.k8s.io
+- permission ServiceAccount/pacer-failsafe may delete pods
+- permission ServiceAccount/pacer-failsafe may get deployments.apps
+- permission ServiceAccount/pacer-failsafe may get jobs.batch
+- permission ServiceAccount/pacer-failsafe may get nodes
+- permission ServiceAccount/pacer-failsafe may get pods
+- permission ServiceAccount/pacer-failsafe may list deployments.apps
+- permission ServiceAccount/pacer-failsafe may list jobs.batch
+- permission ServiceAccount/pacer-failsafe may list nodes
+- permission ServiceAccount/pacer-failsafe may list pods
+- permission ServiceAccount/pacer-failsafe may patch deployments.apps
+- permission ServiceAccount/pacer-failsafe may patch events
+- permission ServiceAccount/pacer-failsafe may patch events.events.k8s.io
+- permission ServiceAccount/pacer-failsafe may patch jobs.batch
+- permission ServiceAccount/pacer-failsafe may patch nodes
+- permission ServiceAccount/pacer-failsafe may patch pods
+- permission ServiceAccount/pacer-failsafe may watch deployments.apps
+- permission ServiceAccount/pacer-failsafe may watch jobs.batch
+- permission ServiceAccount/pacer-failsafe may watch nodes
+- permission ServiceAccount/pacer-failsafe may watch pods
+- permission ServiceAccount/pacer-probe in pullpace-system may get configmaps
+- permission ServiceAccount/pacer-probe in pullpace-system may list configmaps
+- permission ServiceAccount/pacer-probe in pullpace-system may patch configmaps
+- permission ServiceAccount/pacer-probe in pullpace-system may watch configmaps
+effects:
+  "": {}
+  --is-upgrade:
+    adds:
+    - setting Deployment/pacer .metadata.annotations.pullpace.dev/budgets="none"
+    removes:
+    - object ClusterRole/pacer-registries
+    - object ClusterRole/pacer-selectors
+    - object ClusterRoleBinding/pacer-registries
+    - object ClusterRoleBinding/pacer-selectors
+    - object Namespace/pullpace-system
+    - permission ServiceAccount/pacer may create pullbudgets.pullpace.dev
+    - permission ServiceAccount/pacer may delete pullbudgets.pullpace.dev
+    - permission ServiceAccount/pacer may list poddisruptionbudgets.policy
+    - permission ServiceAccount/pacer may list services
+    - setting Namespace/pullpace-system .metadata.annotations.argocd.argoproj.io/compare-options="IgnoreExtraneous"
+    - setting Namespace/pullpace-system .metadata.annotations.argocd.argoproj.io/sync-options="Prune=false"
+    - setting Namespace/pullpace-system .metadata.labels.app.kubernetes.io/part-of="pullpace"
+    - setting Namespace/pullpace-system .metadata.labels.pod-security.kubernetes.io/audit="restricted"
+    - setting Namespace/pullpace-system .metadata.labels.pod-security.kubernetes.io/enforce="restricted"
+    - setting Namespace/pullpace-system .metadata.labels.pod-security.kubernetes.io/warn="restricted"
+    - setting Namespace/pullpace-system .metadata.labels.pullpace.dev/pace="proof"
+    - setting Namespace/pullpace-system is kept
+  --set controller.replicas=3,controller.resources.limits.memory=2Gi,controller.pod.nodeSelector.pool=infra:
+    adds:
+    - setting Deployment/pacer .spec.replicas="3"
+    - setting Deployment/pacer .spec.template.spec.containers[pacer].resources.limits.memory="2Gi"
+    - setting Deployment/pacer .spec.template.spec.nodeSelector.pool="infra"
+    removes:
+    - setting Deployment/pacer .spec.replicas="2"
+    - setting Deployment/pacer .spec.template.spec.containers[pacer].resources.limits.memory="1Gi"
+    - setting Deployment/pacer .spec.template.spec.containers[pacer].resources.requests.cpu="50m"
+    - setting Deployment/pacer .spec.template.spec.containers[pacer].resources.requests.memory="128Mi"
+  --set controller.verbosity=2,controller.podLabels.team=infra,controller.podAnnotations.a=b,controller.ports.metrics=9402:
+    adds:
+    - setting Deployment/pacer .spec.template.metadata.annotations.a="b"
+    - setting Deployment/pacer .spec.template.metadata.labels.team="infra"
+    - setting Deployment/pacer .spec.template.spec.containers[pacer].args[]="--metrics-address=:9402"
+    - setting Deployment/pacer .spec.template.spec.containers[pacer].args[]="--verbosity=2"
+    - setting Deployment/pacer .spec.template.spec.containers[pacer].ports[metrics].containerPort="9402"
+    removes:
+    - setting Deployment/pacer .spec.template.spec.containers[pacer].ports[metrics].containerPort="8080"
+  --set crds.install=false:
+    removes:
+    - object CustomResourceDefinition/pacepolicies.pullpace.dev
+    - object CustomResourceDefinition/prepulls.pullpace.dev
+    - object CustomResourceDefinition/pullbudgets.pullpace.dev
+    - setting CustomResourceDefinition/pacepolicies.pullpace.dev is kept
+    - setting CustomResourceDefinition/prepulls.pullpace.dev is kept
+    - setting CustomResourceDefinition/pullbudgets.pullpace.dev is kept
+  --set crds.keep=false:
+    removes:
+    - setting CustomResourceDefinition/pacepolicies.pullpace.dev is kept
+    - setting CustomResourceDefinition/prepulls.pullpace.dev is kept
+    - setting CustomResourceDefinition/pullbudgets.pullpace.dev is kept
+  --set egress.httpsProxy=http://proxy.example:3128,egress.noProxy=.a.example:
+    adds:
+    - object ConfigMap/pacer-egress
+    - setting ConfigMap/pacer-egress .data.authorities=""
+    - setting ConfigMap/pacer-egress .data.httpsProxy="http://proxy.example:3128"
+    - setting ConfigMap/pacer-egress .data.noProxy=".a.example"
+    - setting ConfigMap/pacer-egress .metadata.labels.app.kubernetes.io/part-of="pullpace"
+    - setting ConfigMap/pacer-egress .metadata.namespace="pullpace-system"
+    - setting Deployment/pacer .spec.template.metadata.annotations.pullpace.dev/egress="a90d281f809a"
+  --set evictions=false:
+    removes:
+    - object ClusterRole/pacer-evictions
+    - object ClusterRole/pacer-replacements
+    - object ClusterRoleBinding/pacer-evictions
+    - object ClusterRoleBinding/pacer-replacements
+    - permission ServiceAccount/pacer may create pods/eviction
+    - permission ServiceAccount/pacer-failsafe may delete pods
+  --set evictions=null:
+    removes:
+    - object ClusterRole/pacer-evictions
+    - object ClusterRole/pacer-replacements
+    - object ClusterRoleBinding/pacer-evictions
+    - object ClusterRoleBinding/pacer-replacements
+    - permission ServiceAccount/pacer may create pods/eviction
+    - permission ServiceAccount/pacer-failsafe may delete pods
+  --set evictions=null --is-upgrade:
+    adds:
+    - setting Deployment/pacer .metadata.annotations.pullpace.dev/budgets="none"
+    removes:
+    - object ClusterRole/pacer-evictions
+    - object ClusterRole/pacer-registries
+    - object ClusterRole/pacer-replacements
+    - object ClusterRole/pacer-selectors
+    - object ClusterRoleBinding/pacer-evictions
+    - object ClusterRoleBinding/pacer-registries
+    - object ClusterRoleBinding/pacer-replacements
+    - object ClusterRoleBinding/pacer-selectors
+    - object Namespace/pullpace-system
+    - permission ServiceAccount/pacer may create pods/eviction
+    - permission ServiceAccount/pacer may create pullbudgets.pullpace.dev
+    - permission ServiceAccount/pacer may delete pullbudgets.pullpace.dev
+    - permission ServiceAccount/pacer may list poddisruptionbudgets.policy
+    - permission ServiceAccount/pacer may list services
+    - permission ServiceAccount/pacer-failsafe may delete pods
+    - setting Namespace/pullpace-system .metadata.annotations.argocd.argoproj.io/compare-options="IgnoreExtraneous"
+    - setting Namespace/pullpace-system .metadata.annotations.argocd.argoproj.io/sync-options="Prune=false"
+    - setting Namespace/pullpace-system .metadata.labels.app.kubernetes.io/part-of="pullpace"
+    - setting Namespace/pullpace-system .metadata.labels.pod-security.kubernetes.io/audit="restricted"
+    - setting Namespace/pullpace-system .metadata.labels.pod-security.kubernetes.io/enforce="restricted"
+    - setting Namespace/pullpace-system .metadata.labels.pod-security.kubernetes.io/warn="restricted"
+    - setting Namespace/pullpace-system .metadata.labels.pullpace.dev/pace="proof"
+    - setting Namespace/pullpace-system is kept
+  --set failsafe.replicas=2,failsafe.pod.priorityClassName=high:
+    adds:
+    - setting Deployment/pacer-failsafe .spec.replicas="2"
+    - setting Deployment/pacer-failsafe .spec.template.spec.priorityClassName="high"
+    removes:
+    - setting Deployment/pacer-failsafe .spec.replicas="1"
+    - setting Deployment/pacer-failsafe .spec.template.spec.priorityClassName="system-cluster-critical"
+  --set image=r.example/pacer:v2,imagePullSecrets[0].name=corp:
+    adds:
+    - setting Deployment/pacer .spec.template.spec.containers[pacer].image="r.example/pacer:v2"
+    - setting Deployment/pacer .spec.template.spec.imagePullSecrets[corp].name="corp"
+    - setting Deployment/pacer-failsafe .spec.template.spec.containers[failsafe].image="r.example/pacer:v2"
+    - setting Deployment/pacer-failsafe .spec.template.spec.imagePullSecrets[corp].name="corp"
+    removes:
+    - setting Deployment/pacer .spec.template.spec.containers[pacer].image="ghcr.io/pullpace/pacer:dev"
+    - setting Deployment/pacer-failsafe .spec.template.spec.containers[failsafe].image="ghcr.io/pullpace/pacer:dev"
+  --set imageRegistry=r.example/mirror/:
+    adds:
+    - setting Deployment/pacer .spec.template.spec.containers[pacer].image="r.example/mirror/pacer:dev"
+    - setting Deployment/pacer-failsafe .spec.template.spec.containers[failsafe].image="r.example/mirror/pacer:dev"
+    removes:
+    - setting Deployment/pacer .spec.template.spec.containers[pacer].image="ghcr.io/pullpace/pacer:dev"
+    - setting Deployment/pacer-failsafe .spec.template.spec.containers[failsafe].image="ghcr.io/pullpace/pacer:dev"
+  --set metrics.readers=null: {}
+  --set metrics.readers[0].kind=Group,metrics.readers[0].name=monitoring:
+    adds:
+    - object ClusterRoleBinding/pace-metrics
+    - permission Group/monitoring may get /metrics
+  --set metrics=null: {}
+  --set mode=Enforce --is-upgrade:
+    adds:
+    - object PacePolicy/default
+    - setting Deployment/pacer .metadata.annotations.pullpace.dev/budgets="none"
+    - setting PacePolicy/default .metadata.annotations.argocd.argoproj.io/compare-options="IgnoreExtraneous"
+    - setting PacePolicy/default .metadata.annotations.argocd.argoproj.io/sync-options="Prune=false"
+    - setting PacePolicy/default .spec.mode="Enforce"
+    - setting PacePolicy/default .spec.placement.rebalance="true"
+    - setting PacePolicy/default .spec.placement.spareCopies="true"
+    - setting PacePolicy/default is kept
+    removes:
+    - object ClusterRole/pacer-registries
+    - object ClusterRole/pacer-selectors
+    - object ClusterRoleBinding/pacer-registries
+    - object ClusterRoleBinding/pacer-selectors
+    - object Namespace/pullpace-system
+    - permission ServiceAccount/pacer may create pullbudgets.pullpace.dev
+    - permission ServiceAccount/pacer may delete pullbudgets.pullpace.dev
+    - permission ServiceAccount/pacer may list poddisruptionbudgets.policy
+    - permission ServiceAccount/pacer may list services
+    - setting Namespace/pullpace-system .metadata.annotations.argocd.argoproj.io/compare-options="IgnoreExtraneous"
+    - setting Namespace/pullpace-system .metadata.annotations.argocd.argoproj.io/sync-options="Prune=false"
+    - setting Namespace/pullpace-system .metadata.labels.app.kubernetes.io/part-of="pullpace"
+    - setting Namespace/pullpace-system .metadata.labels.pod-security.kubernetes.io/audit="restricted"
+    - setting Namespace/pullpace-system .metadata.labels.pod-security.kubernetes.io/enforce="restricted"
+    - setting Namespace/pullpace-system .metadata.labels.pod-security.kubernetes.io/warn="restricted"
+    - setting Namespace/pullpace-system .metadata.labels.pullpace.dev/pace="proof"
+    - setting Namespace/pullpace-system is kept
+  --set mode=Enforce,nodeWaves=true:
+    adds:
+    - object ClusterRole/pacer-node-waves
+    - object ClusterRoleBinding/pacer-node-waves
+    - object PacePolicy/default
+    - permission ServiceAccount/pacer may patch nodepools.karpenter.sh
+    - permission ServiceAccount/pacer may patch nodes
+    - permission ServiceAccount/pacer may patch nodes/status
+    - setting PacePolicy/default .metadata.annotations.argocd.argoproj.io/compare-options="IgnoreExtraneous"
+    - setting PacePolicy/default .metadata.annotations.argocd.argoproj.io/sync-options="Prune=false"
+    - setting PacePolicy/default .spec.mode="Enforce"
+    - setting PacePolicy/default .spec.nodes.hold="true"
+    - setting PacePolicy/default .spec.placement.rebalance="true"
+    - setting PacePolicy/default .spec.pullFirst.rollouts="Always"
+    - setting PacePolicy/default is kept
+  --set mode=Shadow:
+    adds:
+    - object PacePolicy/default
+    - setting PacePolicy/default .metadata.annotations.argocd.argoproj.io/compare-options="IgnoreExtraneous"
+    - setting PacePolicy/default .metadata.annotations.argocd.argoproj.io/sync-options="Prune=false"
+    - setting PacePolicy/default .spec.mode="Shadow"
+    - setting PacePolicy/default .spec.placement.rebalance="true"
+    - setting PacePolicy/default .spec.pullFirst.rollouts="Always"
+    - setting PacePolicy/default is kept
+  --set monitoring.podMonitors=true,metrics.secure=true,metrics.tokenSecret=scrape:
+    adds:
+    - object PodMonitor/pacer
+    - object PodMonitor/pacer-failsafe
+    - setting Deployment/pacer .spec.template.spec.containers[pacer].args[]="--metrics-secure"
+    - setting PodMonitor/pacer .metadata.labels.app.kubernetes.io/name="pacer"
+    - setting PodMonitor/pacer .metadata.labels.app.kubernetes.io/part-of="pullpace"
+    - setting PodMonitor/pacer .metadata.namespace="pullpace-system"
+    - setting PodMonitor/pacer .spec.podMetricsEndpoints[].authorization.credentials.key="token"
+    - setting PodMonitor/pacer .spec.podMetricsEndpoints[].honorLabels="true"
+    - setting PodMonitor/pacer .spec.podMetricsEndpoints[].interval="15s"
+    - setting PodMonitor/pacer .spec.podMetricsEndpoints[].port="metrics"
+    - setting PodMonitor/pacer .spec.podMetricsEndpoints[].scheme="https"
+    - setting PodMonitor/pacer .spec.podMetricsEndpoints[].tlsConfig.insecureSkipVerify="true"
+    - setting PodMonitor/pacer .spec.selector.matchLabels.app.kubernetes.io/name="pacer"
+    - setting PodMonitor/pacer-failsafe .metadata.labels.app.kubernetes.io/name="pacer-failsafe"
+    - setting PodMonitor/pacer-failsafe .metadata.labels.app.kubernetes.io/part-of="pullpace"
+    - setting PodMonitor/pacer-failsafe .metadata.namespace="pullpace-system"
+    - setting PodMonitor/pacer-failsafe .spec.podMetricsEndpoints[].honorLabels="true"
+    - setting PodMonitor/pacer-failsafe .spec.podMetricsEndpoints[].interval="15s"
+    - setting PodMonitor/pacer-failsafe .spec.podMetricsEndpoints[].port="metrics"
+    - setting PodMonitor/pacer-failsafe .spec.selector.matchLabels.app.kubernetes.io/name="pacer-failsafe"
+  --set monitoring.podMonitors=true,monitoring.rules=true,monitoring.dashboard=true,monitoring.labels.release=prometheus:
+    adds:
+    - object ConfigMap/pullpace-dashboard
+    - object PodMonitor/pacer
+    - object PodMonitor/pacer-failsafe
+    - object PrometheusRule/pullpace
+    - setting PodMonitor/pacer .metadata.labels.app.kubernetes.io/name="pacer"
+    - setting PodMonitor/pacer .metadata.labels.app.kubernetes.io/part-of="pullpace"
+    - setting PodMonitor/pacer .metadata.labels.release="prometheus"
+    - setting PodMonitor/pacer .metadata.namespace="pullpace-system"
+    - setting PodMonitor/pacer .spec.podMetricsEndpoints[].honorLabels="true"
+    - setting PodMonitor/pacer .spec.podMetricsEndpoints[].interval="15s"
+    - setting PodMonitor/pacer .spec.podMetricsEndpoints[].port="metrics"
+    - setting PodMonitor/pacer .spec.selector.matchLabels.app.kubernetes.io/name="pacer"
+    - setting PodMonitor/pacer-failsafe .metadata.labels.app.kubernetes.io/name="pacer-failsafe"
+    - setting PodMonitor/pacer-failsafe .metadata.labels.app.kubernetes.io/part-of="pullpace"
+    - setting PodMonitor/pacer-failsafe .metadata.labels.release="prometheus"
+    - setting PodMonitor/pacer-failsafe .metadata.namespace="pullpace-system"
+    - setting PodMonitor/pacer-failsafe .spec.podMetricsEndpoints[].honorLabels="true"
+    - setting PodMonitor/pacer-failsafe .spec.podMetricsEndpoints[].interval="15s"
+    - setting PodMonitor/pacer-failsafe .spec.podMetricsEndpoints[].port="metrics"
+    - setting PodMonitor/pacer-failsafe .spec.selector.matchLabels.app.kubernetes.io/name="pacer-failsafe"
+  --set namespace.create=false:
+    removes:
+    - object Namespace/pullpace-system
+    - setting Namespace/pullpace-system .metadata.annotations.argocd.argoproj.io/compare-options="IgnoreExtraneous"
+    - setting Namespace/pullpace-system .metadata.annotations.argocd.argoproj.io/sync-options="Prune=false"
+    - setting Namespace/pullpace-system .metadata.labels.app.kubernetes.io/part-of="pullpace"
+    - setting Namespace/pullpace-system .metadata.labels.pod-security.kubernetes.io/audit="restricted"
+    - setting Namespace/pullpace-system .metadata.labels.pod-security.kubernetes.io/enforce="restricted"
+    - setting Namespace/pullpace-system .metadata.labels.pod-security.kubernetes.io/warn="restricted"
+    - setting Namespace/pullpace-system .metadata.labels.pullpace.dev/pace="proof"
+    - setting Namespace/pullpace-system is kept
+  --set networkPolicy.enabled=true,networkPolicy.metricsFrom[0].ipBlock.cidr=10.0.0.0/8:
+    adds:
+    - object NetworkPolicy/pacer
+    - setting NetworkPolicy/pacer .metadata.labels.app.kubernetes.io/part-of="pullpace"
+    - setting NetworkPolicy/pacer .metadata.namespace="pullpace-system"
+    - setting NetworkPolicy/pacer .spec.ingress[].from[].ipBlock.cidr="10.0.0.0/8"
+    - setting NetworkPolicy/pacer .spec.ingress[].ports[].port="gate"
+    - setting NetworkPolicy/pacer .spec.ingress[].ports[].port="metrics"
+    - setting NetworkPolicy/pacer .spec.ingress[].ports[].port="webhook"
+    - setting NetworkPolicy/pacer .spec.ingress[].ports[].protocol="TCP"
+    - setting NetworkPolicy/pacer .spec.podSelector.matchExpressions[].key="app.kubernetes.io/name"
+    - setting NetworkPolicy/pacer .spec.podSelector.matchExpressions[].operator="In"
+    - setting NetworkPolicy/pacer .spec.podSelector.matchExpressions[].values[]="pacer"
+    - setting NetworkPolicy/pacer .spec.podSelector.matchExpressions[].values[]="pacer-failsafe"
+    - setting NetworkPolicy/pacer .spec.policyTypes[]="Ingress"
+  --set nodeWaves=null: {}
+  --set nodeWaves=null --is-upgrade:
+    adds:
+    - setting Deployment/pacer .metadata.annotations.pullpace.dev/budgets="none"
+    removes:
+    - object ClusterRole/pacer-registries
+    - object ClusterRole/pacer-selectors
+    - object ClusterRoleBinding/pacer-registries
+    - object ClusterRoleBinding/pacer-selectors
+    - object Namespace/pullpace-system
+    - permission ServiceAccount/pacer may create pullbudgets.pullpace.dev
+    - permission ServiceAccount/pacer may delete pullbudgets.pullpace.dev
+    - permission ServiceAccount/pacer may list poddisruptionbudgets.policy
+    - permission ServiceAccount/pacer may list services
+    - setting Namespace/pullpace-system .metadata.annotations.argocd.argoproj.io/compare-options="IgnoreExtraneous"
+    - setting Namespace/pullpace-system .metadata.annotations.argocd.argoproj.io/sync-options="Prune=false"
+    - setting Namespace/pullpace-system .metadata.labels.app.kubernetes.io/part-of="pullpace"
+    - setting Namespace/pullpace-system .metadata.labels.pod-security.kubernetes.io/audit="restricted"
+    - setting Namespace/pullpace-system .metadata.labels.pod-security.kubernetes.io/enforce="restricted"
+    - setting Namespace/pullpace-system .metadata.labels.pod-security.kubernetes.io/warn="restricted"
+    - setting Namespace/pullpace-system .metadata.labels.pullpace.dev/pace="proof"
+    - setting Namespace/pullpace-system is kept
+  --set nodeWaves=true:
+    adds:
+    - object ClusterRole/pacer-node-waves
+    - object ClusterRoleBinding/pacer-node-waves
+    - permission ServiceAccount/pacer may patch nodepools.karpenter.sh
+    - permission ServiceAccount/pacer may patch nodes
+    - permission ServiceAccount/pacer may patch nodes/status
+  --set policy.mode=Enforce,mode=Shadow --is-upgrade:
+    adds:
+    - object PacePolicy/default
+    - setting Deployment/pacer .metadata.annotations.pullpace.dev/budgets="none"
+    - setting PacePolicy/default .metadata.annotations.argocd.argoproj.io/compare-options="IgnoreExtraneous"
+    - setting PacePolicy/default .metadata.annotations.argocd.argoproj.io/sync-options="Prune=false"
+    - setting PacePolicy/default .spec.mode="Enforce"
+    - setting PacePolicy/default .spec.placement.rebalance="true"
+    - setting PacePolicy/default .spec.placement.spareCopies="true"
+    - setting PacePolicy/default is kept
+    removes:
+    - object ClusterRole/pacer-registries
+    - object ClusterRole/pacer-selectors
+    - object ClusterRoleBinding/pacer-registries
+    - object ClusterRoleBinding/pacer-selectors
+    - object Namespace/pullpace-system
+    - permission ServiceAccount/pacer may create pullbudgets.pullpace.dev
+    - permission ServiceAccount/pacer may delete pullbudgets.pullpace.dev
+    - permission ServiceAccount/pacer may list poddisruptionbudgets.policy
+    - permission ServiceAccount/pacer may list services
+    - setting Namespace/pullpace-system .metadata.annotations.argocd.argoproj.io/compare-options="IgnoreExtraneous"
+    - setting Namespace/pullpace-system .metadata.annotations.argocd.argoproj.io/sync-options="Prune=false"
+    - setting Namespace/pullpace-system .metadata.labels.app.kubernetes.io/part-of="pullpace"
+    - setting Namespace/pullpace-system .metadata.labels.pod-security.kubernetes.io/audit="restricted"
+    - setting Namespace/pullpace-system .metadata.labels.pod-security.kubernetes.io/enforce="restricted"
+    - setting Namespace/pullpace-system .metadata.labels.pod-security.kubernetes.io/warn="restricted"
+    - setting Namespace/pullpace-system .metadata.labels.pullpace.dev/pace="proof"
+    - setting Namespace/pullpace-system is kept
+  --set policy.mode=Off,policy.maxHold=1h,policy.placement.rebalance=false:
+    adds:
+    - object PacePolicy/default
+    - setting PacePolicy/default .metadata.annotations.argocd.argoproj.io/compare-options="IgnoreExtraneous"
+    - setting PacePolicy/default .metadata.annotations.argocd.argoproj.io/sync-options="Prune=false"
+    - setting PacePolicy/default .spec.maxHold="1h"
+    - setting PacePolicy/default .spec.mode="Off"
+    - setting PacePolicy/default .spec.placement.rebalance="false"
+    - setting PacePolicy/default .spec.pullFirst.rollouts="Always"
+    - setting PacePolicy/default is kept
+  --set prePulls=false:
+    removes:
+    - object ClusterRole/pacer-prepulls
+    - object ClusterRole/pacer-replacements
+    - object ClusterRole/pacer-selectors
+    - object ClusterRoleBinding/pacer-prepulls
+    - object ClusterRoleBinding/pacer-replacements
+    - object ClusterRoleBinding/pacer-selectors
+    - permission ServiceAccount/pacer may create pods
+    - permission ServiceAccount/pacer may create prepulls.pullpace.dev
+    - permission ServiceAccount/pacer may delete pods
+    - permission ServiceAccount/pacer may delete prepulls.pullpace.dev
+    - permission ServiceAccount/pacer may get prepulls.pullpace.dev
+    - permission ServiceAccount/pacer may get statefulsets.apps
+    - permission ServiceAccount/pacer may list poddisruptionbudgets.policy
+    - permission ServiceAccount/pacer may list prepulls.pullpace.dev
+    - permission ServiceAccount/pacer may list resourcequotas
+    - permission ServiceAccount/pacer may list services
+    - permission ServiceAccount/pacer may patch prepulls/status.pullpace.dev
+    - permission ServiceAccount/pacer may watch prepulls.pullpace.dev
+    - permission ServiceAccount/pacer-failsafe may delete pods
+  --set prePulls=null: {}
+  --set prePulls=null --is-upgrade:
+    adds:
+    - setting Deployment/pacer .metadata.annotations.pullpace.dev/budgets="none"
+    removes:
+    - object ClusterRole/pacer-registries
+    - object ClusterRole/pacer-selectors
+    - object ClusterRoleBinding/pacer-registries
+    - object ClusterRoleBinding/pacer-selectors
+    - object Namespace/pullpace-system
+    - permission ServiceAccount/pacer may create pullbudgets.pullpace.dev
+    - permission ServiceAccount/pacer may delete pullbudgets.pullpace.dev
+    - permission ServiceAccount/pacer may list poddisruptionbudgets.policy
+    - permission ServiceAccount/pacer may list services
+    - setting Namespace/pullpace-system .metadata.annotations.argocd.argoproj.io/compare-options="IgnoreExtraneous"
+    - setting Namespace/pullpace-system .metadata.annotations.argocd.argoproj.io/sync-options="Prune=false"
+    - setting Namespace/pullpace-system .metadata.labels.app.kubernetes.io/part-of="pullpace"
+    - setting Namespace/pullpace-system .metadata.labels.pod-security.kubernetes.io/audit="restricted"
+    - setting Namespace/pullpace-system .metadata.labels.pod-security.kubernetes.io/enforce="restricted"
+    - setting Namespace/pullpace-system .metadata.labels.pod-security.kubernetes.io/warn="restricted"
+    - setting Namespace/pullpace-system .metadata.labels.pullpace.dev/pace="proof"
+    - setting Namespace/pullpace-system is kept
+  --set rbac.viewers=null: {}
+  --set rbac.viewers[0].kind=Group,rbac.viewers[0].name=platform:
+    adds:
+    - permission Group/platform may get pacepolicies.pullpace.dev
+    - permission Group/platform may get pacepolicies/status.pullpace.dev
+    - permission Group/platform may get prepulls.pullpace.dev
+    - permission Group/platform may get prepulls/status.pullpace.dev
+    - permission Group/platform may get pullbudgets.pullpace.dev
+    - permission Group/platform may get pullbudgets/status.pullpace.dev
+    - permission Group/platform may list pacepolicies.pullpace.dev
+    - permission Group/platform may list pacepolicies/status.pullpace.dev
+    - permission Group/platform may list prepulls.pullpace.dev
+    - permission Group/platform may list prepulls/status.pullpace.dev
+    - permission Group/platform may list pullbudgets.pullpace.dev
+    - permission Group/platform may list pullbudgets/status.pullpace.dev
+    - permission Group/platform may watch pacepolicies.pullpace.dev
+    - permission Group/platform may watch pacepolicies/status.pullpace.dev
+    - permission Group/platform may watch prepulls.pullpace.dev
+    - permission Group/platform may watch prepulls/status.pullpace.dev
+    - permission Group/platform may watch pullbudgets.pullpace.dev
+    - permission Group/platform may watch pullbudgets/status.pullpace.dev
+    - setting Deployment/pacer .spec.template.spec.containers[pacer].args[]="--authorize-budgets"
+    removes:
+    - permission Group/system:authenticated may get pacepolicies.pullpace.dev
+    - permission Group/system:authenticated may get pacepolicies/status.pullpace.dev
+    - permission Group/system:authenticated may get prepulls.pullpace.dev
+    - permission Group/system:authenticated may get prepulls/status.pullpace.dev
+    - permission Group/system:authenticated may get pullbudgets.pullpace.dev
+    - permission Group/system:authenticated may get pullbudgets/status.pullpace.dev
+    - permission Group/system:authenticated may list pacepolicies.pullpace.dev
+    - permission Group/system:authenticated may list pacepolicies/status.pullpace.dev
+    - permission Group/system:authenticated may list prepulls.pullpace.dev
+    - permission Group/system:authenticated may list prepulls/status.pullpace.dev
+    - permission Group/system:authenticated may list pullbudgets.pullpace.dev
+    - permission Group/system:authenticated may list pullbudgets/status.pullpace.dev
+    - permission Group/system:authenticated may watch pacepolicies.pullpace.dev
+    - permission Group/system:authenticated may watch pacepolicies/status.pullpace.dev
+    - permission Group/system:authenticated may watch prepulls.pullpace.dev
+    - permission Group/system:authenticated may watch prepulls/status.pullpace.dev
+    - permission Group/system:authenticated may watch pullbudgets.pullpace.dev
+    - permission Group/system:authenticated may watch pullbudgets/status.pullpace.dev
+  --set rbac=null: {}
+  --set registries=false:
+    adds:
+    - setting Deployment/pacer .metadata.annotations.pullpace.dev/budgets="none"
+    removes:
+    - object ClusterRole/pacer-registries
+    - object ClusterRoleBinding/pacer-registries
+    - permission ServiceAccount/pacer may create pullbudgets.pullpace.dev
+    - permission ServiceAccount/pacer may delete pullbudgets.pullpace.dev
+  --set registries=null: {}
+  --set registries=null --is-upgrade:
+    adds:
+    - setting Deployment/pacer .metadata.annotations.pullpace.dev/budgets="none"
+    removes:
+    - object ClusterRole/pacer-registries
+    - object ClusterRole/pacer-selectors
+    - object ClusterRoleBinding/pacer-registries
+    - object ClusterRoleBinding/pacer-selectors
+    - object Namespace/pullpace-system
+    - permission ServiceAccount/pacer may create pullbudgets.pullpace.dev
+    - permission ServiceAccount/pacer may delete pullbudgets.pullpace.dev
+    - permission ServiceAccount/pacer may list poddisruptionbudgets.policy
+    - permission ServiceAccount/pacer may list services
+    - setting Namespace/pullpace-system .metadata.annotations.argocd.argoproj.io/compare-options="IgnoreExtraneous"
+    - setting Namespace/pullpace-system .metadata.annotations.argocd.argoproj.io/sync-options="Prune=false"
+    - setting Namespace/pullpace-system .metadata.labels.app.kubernetes.io/part-of="pullpace"
+    - setting Namespace/pullpace-system .metadata.labels.pod-security.kubernetes.io/audit="restricted"
+    - setting Namespace/pullpace-system .metadata.labels.pod-security.kubernetes.io/enforce="restricted"
+    - setting Namespace/pullpace-system .metadata.labels.pod-security.kubernetes.io/warn="restricted"
+    - setting Namespace/pullpace-system .metadata.labels.pullpace.dev/pace="proof"
+    - setting Namespace/pullpace-system is kept
+  --set registries=true --is-upgrade:
+    removes:
+    - object ClusterRole/pacer-selectors
+    - object ClusterRoleBinding/pacer-selectors
+    - object Namespace/pullpace-system
+    - permission ServiceAccount/pacer may list poddisruptionbudgets.policy
+    - permission ServiceAccount/pacer may list services
+    - setting Namespace/pullpace-system .metadata.annotations.argocd.argoproj.io/compare-options="IgnoreExtraneous"
+    - setting Namespace/pullpace-system .metadata.annotations.argocd.argoproj.io/sync-options="Prune=false"
+    - setting Namespace/pullpace-system .metadata.labels.app.kubernetes.io/part-of="pullpace"
+    - setting Namespace/pullpace-system .metadata.labels.pod-security.kubernetes.io/audit="restricted"
+    - setting Namespace/pullpace-system .metadata.labels.pod-security.kubernetes.io/enforce="restricted"
+    - setting Namespace/pullpace-system .metadata.labels.pod-security.kubernetes.io/warn="restricted"
+    - setting Namespace/pullpace-system .metadata.labels.pullpace.dev/pace="proof"
+    - setting Namespace/pullpace-system is kept
+  --set trace=64Mi:
+    adds:
+    - setting Deployment/pacer .spec.template.spec.containers[pacer].args[]="--trace=64Mi"
+  --set webhook.hostNetwork=true,webhook.port=10260:
+    adds:
+    - setting Deployment/pacer .spec.strategy.rollingUpdate.maxSurge="0"
+    - setting Deployment/pacer .spec.strategy.rollingUpdate.maxUnavailable="1"
+    - setting Deployment/pacer .spec.strategy.type="RollingUpdate"
+    - setting Deployment/pacer .spec.template.spec.containers[pacer].args[]="--webhook-port=10260"
+    - setting Deployment/pacer .spec.template.spec.containers[pacer].ports[webhook].containerPort="10260"
+    - setting Deployment/pacer .spec.template.spec.dnsPolicy="ClusterFirstWithHostNet"
+    - setting Deployment/pacer .spec.template.spec.hostNetwork="true"
+    - setting Namespace/pullpace-system .metadata.labels.pod-security.kubernetes.io/enforce="privileged"
+    removes:
+    - setting Deployment/pacer .spec.template.spec.containers[pacer].ports[webhook].containerPort="10250"
+    - setting Namespace/pullpace-system .metadata.labels.pod-security.kubernetes.io/enforce="restricted"
+  --set-json rbac.viewers=[]:
+    adds:
+    - setting Deployment/pacer .spec.template.spec.containers[pacer].args[]="--authorize-budgets"
+    removes:
+    - object ClusterRoleBinding/pace-view
+    - permission Group/system:authenticated may get pacepolicies.pullpace.dev
+    - permission Group/system:authenticated may get pacepolicies/status.pullpace.dev
+    - permission Group/system:authenticated may get prepulls.pullpace.dev
+    - permission Group/system:authenticated may get prepulls/status.pullpace.dev
+    - permission Group/system:authenticated may get pullbudgets.pullpace.dev
+    - permission Group/system:authenticated may get pullbudgets/status.pullpace.dev
+    - permission Group/system:authenticated may list pacepolicies.pullpace.dev
+    - permission Group/system:authenticated may list pacepolicies/status.pullpace.dev
+    - permission Group/system:authenticated may list prepulls.pullpace.dev
+    - permission Group/system:authenticated may list prepulls/status.pullpace.dev
+    - permission Group/system:authenticated may list pullbudgets.pullpace.dev
+    - permission Group/system:authenticated may list pullbudgets/status.pullpace.dev
+    - permission Group/system:authenticated may watch pacepolicies.pullpace.dev
+    - permission Group/system:authenticated may watch pacepolicies/status.pullpace.dev
+    - permission Group/system:authenticated may watch prepulls.pullpace.dev
+    - permission Group/system:authenticated may watch prepulls/status.pullpace.dev
+    - permission Group/system:authenticated may watch pullbudgets.pullpace.dev
+    - permission Group/system:authenticated may watch pullbudgets/status.pullpace.dev
