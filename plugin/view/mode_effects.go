@@ -33,7 +33,7 @@ const namespacesListed = 8
 // deletions names Pace's power over rollouts that delete a pod before they start its replacement.
 func (e *Effects) deletions() string {
 	const power = "Pace may deny the deletion of a Ready pod by its StatefulSet, DaemonSet or Deployment in a rollout that deletes first, and marks that pod, "
-	unbounded := when(e.PullsFirst, ". The hold has no deadline while a node fails to pull the new image")
+	unbounded := when(e.PullsFirst, ". While a node fails to pull the new image, the hold has no deadline, and a drain of the pod's node waits too")
 	return map[string]string{
 		"Never":      "pullFirst.rollouts is Never, so Pace denies a controller's deletion of a Ready pod only if its workload asks for that with the annotation pullpace.dev/pull-first",
 		"WhenAtRisk": power + "if the replacement's pull would wait or fail" + unbounded,
