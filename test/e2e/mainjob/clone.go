@@ -26,15 +26,15 @@ import (
 // firstRolloutWithin is how long it may take from the built plugin to the end of the first paced rollout.
 const firstRolloutWithin = 5 * time.Minute
 
-// readmeRegistry is the registry that the README pushes the controller's image to.
-const readmeRegistry = "registry.example.com/pace"
+// pageRegistry is the registry that the page pushes the controller's image to.
+const pageRegistry = "registry.example.com/pace"
 
-// A source puts the plugin into the folder bin of a clone. It returns the flag that replaces the README's --push.
+// A source puts the plugin into the folder bin of a clone. It returns the flag that replaces the page's --push.
 type source func(clone string) (imageFlag string, err error)
 
 // fromAClone installs with the plugin of `make build`.
 func fromAClone(ctx context.Context, s *stage.Stage, r *suite.Report) error {
-	return followReadme(ctx, s, r, func(clone string) (string, error) {
+	return followInstallPage(ctx, s, r, func(clone string) (string, error) {
 		return "--push " + ground.Infra, runLocally(ctx, nil, "make", "-C", clone, "build")
 	})
 }
@@ -42,7 +42,7 @@ func fromAClone(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 // fromGoInstall installs with the plugin of `go install`, for which git leads the module's address to the clone.
 func fromGoInstall(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	const module = "github.com/pullpace/pace"
-	return followReadme(ctx, s, r, func(clone string) (string, error) {
+	return followInstallPage(ctx, s, r, func(clone string) (string, error) {
 		tree := release.Tree{Root: clone}
 		env := []string{"GOBIN=" + filepath.Join(clone, "bin"), "GOPRIVATE=" + module, "GIT_ALLOW_PROTOCOL=file",
 			"GIT_CONFIG_COUNT=1", "GIT_CONFIG_KEY_0=url.file://" + clone + ".insteadOf", "GIT_CONFIG_VALUE_0=https://" + module}
@@ -52,7 +52,7 @@ func fromGoInstall(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 
 // fromARelease installs with a plugin as `make dist` builds it, which asks for the image of its release by digest.
 func fromARelease(ctx context.Context, s *stage.Stage, r *suite.Report) error {
-	return followReadme(ctx, s, r, func(clone string) (string, error) {
+	return followInstallPage(ctx, s, r, func(clone string) (string, error) {
 		image, err := s.Publish(ctx, nextVersion)
 		if err != nil {
 			return "", err
@@ -83,9 +83,9 @@ func runLocally(ctx context.Context, env []string, command ...string) error {
 	return nil
 }
 
-// followReadme runs the README's commands as they stand, but for the names in them. The registry has a CA of its own,
+// followInstallPage runs the page's commands, with other names in them, and then a rollout. The registry has a CA of its own,
 // for which `install` gets a flag.
-func followReadme(ctx context.Context, s *stage.Stage, r *suite.Report, getPlugin source) (err error) {
+func followInstallPage(ctx context.Context, s *stage.Stage, r *suite.Report, getPlugin source) (err error) {
 	folder, err := os.MkdirTemp("", "pace-clone-")
 	if err != nil {
 		return err
@@ -99,7 +99,7 @@ func followReadme(ctx context.Context, s *stage.Stage, r *suite.Report, getPlugi
 	if err != nil {
 		return err
 	}
-	commands, err := firstCommands(filepath.Join(clone, "README.md"))
+	commands, err := firstCommands(filepath.Join(clone, "docs/install.md"))
 	if err != nil {
 		return err
 	}
@@ -120,10 +120,10 @@ func followReadme(ctx context.Context, s *stage.Stage, r *suite.Report, getPlugi
 		return err
 	}
 	defer stop()
-	names := strings.NewReplacer("shop", s.Name, "docker.io/acme/api:2.4.1", s.Image("next"), "pace install", "pace install --ca-bundle "+authority,
-		"--push "+readmeRegistry, imageFlag)
+	names := strings.NewReplacer("shop", s.Name, "pace install", "pace install --ca-bundle "+authority,
+		"--push "+pageRegistry, imageFlag)
 	began := time.Now()
-	for _, line := range commands {
+	for _, line := range append(commands, "kubectl pace mode enforce", "kubectl pace rollout deploy/api -n shop --image api="+s.Image("next")) {
 		line = names.Replace(line)
 		cmd := exec.CommandContext(ctx, "bash", "-c", line)
 		cmd.Dir = folder // outside the checkout
@@ -150,22 +150,19 @@ func followReadme(ctx context.Context, s *stage.Stage, r *suite.Report, getPlugi
 	return nil
 }
 
-// firstCommands returns the commands of the README that lead to a first paced rollout.
-func firstCommands(readme string) (commands []string, err error) {
-	text, err := os.ReadFile(readme)
+// firstCommands returns the commands of the page that install everything.
+func firstCommands(page string) ([]string, error) {
+	text, err := os.ReadFile(page)
 	if err != nil {
 		return nil, err
 	}
-	for block := range strings.SplitSeq(string(text), "```console\n") {
-		block, _, _ = strings.Cut(block, "```")
-		if strings.HasPrefix(block, "kubectl pace install") || strings.HasPrefix(block, "kubectl pace mode") {
-			commands = append(commands, strings.Split(strings.TrimSpace(block), "\n")...)
-		}
+	_, section, _ := strings.Cut(string(text), "\n### Everything\n")
+	_, block, found := strings.Cut(section, "```console\n")
+	if !found {
+		return nil, fmt.Errorf(`%s has no commands under "Everything"`, page)
 	}
-	if len(commands) == 0 {
-		return nil, errors.New("the README has no block that begins with kubectl pace install")
-	}
-	return commands, nil
+	block, _, _ = strings.Cut(block, "```")
+	return strings.Split(strings.TrimSpace(block), "\n"), nil
 }
 
 // apiServer returns the host of the API server, which is asked without the proxy.

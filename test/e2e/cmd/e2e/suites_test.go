@@ -21,6 +21,7 @@ func TestMakeTestCoversEveryUseOfPace(t *testing.T) {
 	t.Parallel()
 	cases := selected(promises, "")
 	for use, names := range map[string][]string{
+		"the README's three paths":  {"main/page-of-doctor", "main/page-of-pull-first", "main/page-of-pacing"},
 		"paced rollouts":            {"main/paced", "main/follow-the-image", "main/mid-hold", "ordinary/healthy-registry", "ordinary/free-slots"},
 		"a limit on requests":       {"requests/always"},
 		"failing pulls":             {"feedback/bad-tag", "feedback/denies-for-ever"},
