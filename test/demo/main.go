@@ -4,7 +4,7 @@
 //
 //	go run ./test/demo [-simulated] [-nodes N] [-limit N] [-window D] [-logs DIR]
 //
-// Its last line is key=value for programs. The two parts are separate programs, which this one builds when it
+// Each part ends with a line of key=value for programs. The two parts are separate programs, which this one builds when it
 // needs them. It imports hardly anything itself, so it can report progress soon even if nothing is compiled yet.
 package main
 
@@ -25,7 +25,8 @@ import (
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	err := run(ctx, progress.New(os.Stdout), os.Args[1:])
+	d := demo{out: progress.New(os.Stdout), canStartCluster: runtime.GOOS == "linux" && os.Geteuid() == 0, play: part}
+	err := d.run(ctx, os.Args[1:])
 	stop()
 	if exit := new(exec.ExitError); errors.As(err, &exit) {
 		os.Exit(max(exit.ExitCode(), 1)) // the part has printed the reason
@@ -36,20 +37,30 @@ func main() {
 	}
 }
 
-func run(ctx context.Context, out *progress.Output, args []string) error {
+// demo plays the parts that this machine allows.
+type demo struct {
+	out             *progress.Output
+	canStartCluster bool
+	play            func(ctx context.Context, out *progress.Output, program string, args []string) error
+}
+
+func (d demo) run(ctx context.Context, args []string) error {
 	dir, err := os.MkdirTemp("", "pace-demo-")
 	if err != nil {
 		return fmt.Errorf("making a folder for programs: %w", err)
 	}
 	defer os.RemoveAll(dir)
-	if err := part(ctx, out, filepath.Join(dir, "simulated"), args); err != nil || slices.Contains(args, "-simulated") {
+	if err := d.play(ctx, d.out, filepath.Join(dir, "simulated"), args); err != nil || slices.Contains(args, "-simulated") {
 		return err
 	}
-	if runtime.GOOS != "linux" || os.Geteuid() != 0 {
-		return errors.New("the real cluster needs root on Linux. The figures above are simulated; `make demo-simulated` stops there")
+	if !d.canStartCluster {
+		// sudo resets PATH, and would then find no go.
+		d.out.Say("\nThese figures are simulated. To see the same on a real cluster, which needs root on Linux, run:\n\n" +
+			`  sudo -H env "PATH=$PATH" make demo`)
+		return nil
 	}
-	out.Say("\nNow the same on a real cluster on this machine. Its programs are built first, which takes long only once.")
-	return part(ctx, out, filepath.Join(dir, "real"), args)
+	d.out.Say("\nNow the same on a real cluster on this machine. Its programs are built first, which takes long only once.")
+	return d.play(ctx, d.out, filepath.Join(dir, "real"), args)
 }
 
 // part builds one of the two programs and runs it. It uses the build flags of
