@@ -13,7 +13,8 @@ import (
 func newCheck(s *cli.Session) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "check",
-		Short:   "Check whether a rollout or a scale-up fits into the rate limits, or nodes use a mirror",
+		Short:   "Like cost, but as a pass or fail for scripts and autoscalers; also tests mirrors",
+		Long:    "Check whether a rollout or a scale-up fits into the rate limits, or whether nodes use a mirror.",
 		Example: s.Examples("check rollout deploy/api -n shop", "check scaleup general --nodes 40", "check mirror --dry-run"),
 		Args:    cli.ArgCount(0, 0),
 		RunE: func(cmd *cobra.Command, _ []string) error {

@@ -21,10 +21,9 @@ func newCheckScaleUp(s *cli.Session) *cobra.Command {
 		Short: "Check whether new nodes of a pool can pull their images now",
 		Long: "Check whether new nodes of a pool can pull their images within the rate limits. If not, the output\n" +
 			"says how many nodes can start now, when the rest can, and which registry account is the bottleneck.\n\n" +
-			"A pool is a Karpenter NodePool, or the nodes that share a pool label of Karpenter, EKS, GKE, AKS,\n" +
-			"Cluster API or kOps. The output is one JSON object with the verdict fields of `check rollout`.\n" +
-			"It also has the fields `pool`, `nodes` (how many you asked for), `now` (how many can start now) and\n" +
-			"`binds` (the account that is the bottleneck).\n\n" +
+			"A pool is a Karpenter NodePool, or the nodes that share a pool label. The output is one JSON object\n" +
+			"with the verdict fields of `check rollout`, and with `pool`, `nodes` (how many you asked for), `now`\n" +
+			"(how many can start now) and `binds` (the bottleneck).\n\n" +
 			"If Pace would not guard some workloads on the new nodes, the field `guard` lists them, with the\n" +
 			"reason and what to change. This is advice, and does not change the exit code.\n\n" +
 			"Exit codes: 0 all nodes can start now (allow), 1 error, 2 invalid usage, 3 some nodes would wait (hold).",

@@ -28,7 +28,7 @@ func newCost(s *cli.Session) *cobra.Command {
 	o := &costOptions{s: s}
 	cmd := &cobra.Command{
 		Use:   "cost [TYPE/NAME [--image CONTAINER=IMAGE] | -f FILE | -k DIR | nodepool/NAME --nodes N | upgrade nodepool/NAME]",
-		Short: "Estimate the image pulls of a rollout or of new nodes, and whether pods would wait",
+		Short: "Estimate a rollout or new nodes now, against the remaining quota",
 		Long: "Estimate how many image pulls a change needs and whether they fit into the remaining quota of\n" +
 			"each registry's rate limit. The command changes nothing.\n\n" +
 			"  TYPE/NAME              all pods of a Deployment or Argo Rollout; --image sets new images\n" +

@@ -45,11 +45,7 @@ func newDoctor(s *cli.Session) *cobra.Command {
 			"one workload, pod or node. Pace does not have to be installed.\n\n" +
 			"If a registry is throttling pulls (429, toomanyrequests), doctor reports which rate limit\n" +
 			"was exceeded, for which account, and which workloads used the quota. It also detects DNS,\n" +
-			"TLS, timeout, disk, tag, platform and credential errors. For slow pulls, it reports the time,\n" +
-			"the image, the nodes and what would shorten the pulls. If pods wait for a volume, a sandbox\n" +
-			"or an init container instead of a pull, doctor says so. If the cluster has an autoscaler,\n" +
-			"doctor lists the workloads that Pace would not guard in a scale-up. If a PacePolicy does\n" +
-			"not pull first, doctor lists the workloads that the setting would protect.\n\n" +
+			"TLS, timeout, disk, tag, platform and credential errors.\n\n" +
 			"doctor only reads from the API server. It never reads the contents of Secrets and never\n" +
 			"contacts a registry. It skips the checks for which you lack permissions, and says so. It\n" +
 			"lists fixes with the cheapest first and simulates their effect, but does not apply them.\n\n" +

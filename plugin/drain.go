@@ -42,8 +42,6 @@ func newDrain(s *cli.Session) *cobra.Command {
 			"PodDisruptionBudgets are respected. A workload that has no PodDisruptionBudget is drained\n" +
 			"from one node at a time. Old nodes are cordoned once the new nodes have enough capacity. You need the\n" +
 			"permissions for `kubectl drain`, and permission to create PrePulls.\n\n" +
-			"In Enforce mode and in opted-in namespaces, Pace also sends each replacement to the node that has\n" +
-			"pulled for it. With pullFirst.drains in the PacePolicy, it does so for every other drain too.\n\n" +
 			"Before it starts, the command warns of images on the old nodes that new nodes cannot pull.\n\n" +
 			"Ctrl-C interrupts the drain. To continue, run the same command again from any machine.\n\n" +
 			"`upgrade` is a deprecated alias of this command. To upgrade Pace, use `install`.\n\n" +

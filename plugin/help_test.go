@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 )
 
@@ -34,9 +35,43 @@ func TestHelpIsGrouped(t *testing.T) {
 		}
 	}
 	h := newHarness(t, interceptor.Funcs{})
-	h.expect(h.run("--help"), ExitOK, "Diagnose:\n  audit", "Plan:\n  check", "Operate:\n  drain", "Install:\n  completion", "--kubeconfig")
-	h.expect(h.run("doctor", "--help"), ExitOK, "slow image pulls", "--fix N", `"kubectl pace --help" lists them`)
-	h.expectNone("--kubeconfig")
+	h.expect(h.run("--help"), ExitOK, "Diagnose:\n  audit", "Plan:\n  check", "Operate:\n  drain", "Install:\n  completion")
+	h.expect(h.run("doctor", "--help"), ExitOK, "slow image pulls", "--fix N")
+}
+
+func TestHelpLeavesGlobalFlagsToKubectl(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t, interceptor.Funcs{})
+	for _, cmd := range withSubcommands(newRoot()) {
+		path := strings.Fields(cmd.CommandPath())[2:]
+		h.expect(h.run(append(path, "--help")...), ExitOK, `"kubectl options"`)
+		h.expectNone("--tls-server-name")
+		cmd.NonInheritedFlags().VisitAll(func(f *pflag.Flag) {
+			if cmd.HasParent() && !f.Hidden && !strings.Contains(h.out.String(), "--"+f.Name+" ") {
+				t.Errorf("the help of %s lacks --%s", cmd.CommandPath(), f.Name)
+			}
+		})
+	}
+	h.expect(h.run("__complete", "doctor", "--tls"), ExitOK, "--tls-server-name")
+}
+
+func TestHelpShowsWhereToBegin(t *testing.T) {
+	t.Parallel()
+	var commands []string
+	for _, args := range exampleArgs(newRoot().Example) {
+		commands = append(commands, args[0])
+	}
+	if want := []string{"doctor", "audit", "simulate", "plan"}; !slices.Equal(commands, want) {
+		t.Errorf("the examples are %q, want %q", commands, want)
+	}
+	marks := map[string]string{"plan": "future", "cost": "remaining quota", "check": "pass or fail", "simulate": "scenario"}
+	for _, cmd := range newRoot().Commands() {
+		for name, mark := range marks {
+			if cmd.GroupID == "Plan" && strings.Contains(cmd.Short, mark) != (cmd.Name() == name) {
+				t.Errorf("%q should tell %s from the others, but %s has %q", mark, name, cmd.Name(), cmd.Short)
+			}
+		}
+	}
 }
 
 // shellWord matches a word of a command line, which may be quoted.

@@ -78,9 +78,7 @@ func newInstall(s *cli.Session) *cobra.Command {
 			"--dry-run=client -o yaml prints the manifests, and -o wide lists what was applied.\n\n" +
 			"If you built the plugin from source, pass --push or --load on the first install,\n" +
 			"because no registry has the matching controller image.\n\n" +
-			"Pace creates a PullBudget for each registry that pods pull from, unless you have\n" +
-			"written one. --budgets=print shows these PullBudgets without creating them, and\n" +
-			"--budgets=none neither shows nor creates them.",
+			"Pace creates a PullBudget for each registry that pods pull from, unless you have written one.",
 		Example: s.Examples("install --push registry.corp.example/pace", "install --without-pacing --explain-rbac", "install --image registry.corp.example/pace/pacer:v0.3.0 --dry-run=client -o yaml > pace.yaml", "install --image-registry registry.corp.example/pace",
 			"install --https-proxy http://proxy.corp.example:3128 --no-proxy .corp.example --ca-bundle corp.pem"),
 		Args:    cli.ArgCount(0, 0),

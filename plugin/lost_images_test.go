@@ -103,9 +103,9 @@ func TestEveryCommandNamesALostImage(t *testing.T) {
 		"doctor pod/vault-n1":              {ExitHold, false, "audit -n shop", []string{"HEALTHY"}},
 		"status":                           {ExitOK, false, "audit -n shop", nil},
 		"status nodepool/general":          {ExitOK, false, "lost image", nil},
-		"plan --replace-nodes":             {ExitHold, true, "The pulls do not hold: shop/sts/vault cannot start", []string{"The pulls hold", "REMEDY", "mirror", "use Pace"}},
-		"plan --replace-nodes --grow-by 2": {ExitHold, true, "The other pulls succeed", []string{"The pulls hold", "The pulls still hold"}},
-		"plan --grow-by 2":                 {ExitOK, false, "Except for 1 lost image, the pulls hold", nil},
+		"plan --replace-nodes":             {ExitHold, true, "Pulls would fail: shop/sts/vault cannot start", []string{"The pulls succeed", "REMEDY", "mirror", "use Pace"}},
+		"plan --replace-nodes --grow-by 2": {ExitHold, true, "The other pulls succeed", []string{"The pulls succeed", "The pulls still succeed"}},
+		"plan --grow-by 2":                 {ExitOK, false, "Except for 1 lost image, the pulls succeed", nil},
 		"cost upgrade nodepool/general":    {ExitError, true, "all pods without a lost image run", []string{"ALLOW", "all can start now"}},
 		"drain nodepool/general --dry-run": {ExitOK, true, "the quota is sufficient", []string{"ALLOW", "all can start now"}},
 	} {
@@ -182,7 +182,7 @@ func TestPlanFailsForEveryKindOfLostImage(t *testing.T) {
 		"not everything is counted":        {tainted, vaultOn("gpu")},
 	} {
 		h := lostHarness(t, objects...)
-		h.expect(h.run("plan", "--replace-nodes"), ExitHold, "The pulls do not hold", says)
+		h.expect(h.run("plan", "--replace-nodes"), ExitHold, "Pulls would fail", says)
 	}
 }
 
@@ -201,7 +201,7 @@ func TestPlanKeepsItsAdviceForTheOtherPulls(t *testing.T) {
 		}
 	}
 	h := newHarness(t, listing(), all...)
-	h.expect(h.run("plan", "--replace-nodes"), ExitHold, "shop/sts/vault cannot start", "The other pulls do not hold either", "All figures leave out the pods", "Next, for the other workloads", "(do next)")
+	h.expect(h.run("plan", "--replace-nodes"), ExitHold, "shop/sts/vault cannot start", "Other pods would wait too", "All figures leave out the pods", "Next, for the other workloads", "(do next)")
 	h.omits("(do first)")
 	h.run("plan", "--replace-nodes", "-o", "json")
 	var plan report.Plan

@@ -35,32 +35,26 @@ func newPlan(s *cli.Session) *cobra.Command {
 	o := &planOptions{Importer: importer.New(s)}
 	cmd := &cobra.Command{
 		Use:   "plan [-f PATH --nodes N] [--grow-to N]",
-		Short: "Find out whether image pulls hold during a scale-up, a node replacement or a rollout",
-		Long: "Simulate an event in the cluster as it is, without Pace, and say whether the pulls hold. They hold\n" +
-			"if, in each of three runs, no registry throttles or fails a pull, and no pod waits 10 minutes for\n" +
-			"downloads. The answer has the margin, what to do first, the causes, the remedies, and what was\n" +
-			"assumed or not counted. With --replace-nodes, they also do not hold if the controller has found\n" +
-			"that an image in use can no longer be pulled.\n\n" +
+		Short: "Predict from manifests whether the pulls of a future event succeed; needs no Pace",
+		Long: "Simulate a scale-up, a node replacement or a rollout without Pace, and say whether the pulls succeed.\n" +
+			"They do if no registry throttles or fails a pull, and no pod waits 10 minutes for downloads. The\n" +
+			"answer has the margin, what to do first, the causes, the remedies and the assumptions.\n\n" +
 			"With -f or -k, the workloads come from manifests, and no cluster is contacted. Otherwise the\n" +
 			"command reads the cluster, and changes nothing. It pulls no image.\n\n" +
 			"In a directory, it builds the kustomizations, renders the charts with your helm, and follows the\n" +
-			"objects of Flux and Argo CD. It runs no plugin or script, and downloads nothing without --fetch.\n" +
-			"The pulls hold only if all input is counted, known to cause no pull, left out by --choose, or\n" +
-			"named with --accept. -o wide lists it.\n\n" +
-			"What the input leaves open, such as the nodes that a selector matches, has a low and a high\n" +
-			"reading. If their verdicts differ, the answer gives both counts, and the flag that settles it.\n\n" +
+			"objects of Flux and Argo CD. It runs no plugin or script, and downloads nothing without --fetch.\n\n" +
 			"--grow-to, --grow-by, --replace-nodes, --roll-out and --outage say what happens, and can be\n" +
 			"combined. --login and --mirror say what you already have. If no flag starts any pods, the\n" +
 			"cluster doubles.\n\n" +
 			"A large cluster can take minutes. If you interrupt the command, it prints the results so far.\n\n" +
 			"Exit codes:\n" +
-			"  0  the pulls hold\n" +
+			"  0  the pulls succeed\n" +
 			"  1  error, or interrupted\n" +
 			"  2  invalid usage\n" +
-			"  3  the pulls do not hold\n" +
+			"  3  pods would wait, or pulls would fail\n" +
 			"  5  cannot tell, because something is not counted, or a guess would decide",
 		Example: s.Examples(
-			"# Will the pulls hold if 40 nodes grow to 200?",
+			"# Will the pulls succeed if 40 nodes grow to 200?",
 			"plan -f manifests/ --nodes 40 --grow-to 200",
 			"# The same for one cluster of a GitOps repository, with its remote charts",
 			"plan -f . --choose clusters/production --fetch --nodes 40 --grow-to 200",

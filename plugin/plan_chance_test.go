@@ -135,7 +135,7 @@ func TestTheVerdictIsPrintedBeforeRemediesAreSimulated(t *testing.T) {
 		h.env.Args = strings.Fields("kubectl-pace plan -f agents.yaml --nodes 40 --grow-to 200 -o " + format)
 		code := Main(ctx, h.env)
 		first := map[string]string{"table": h.out.String(), "json": h.err.String()}[format]
-		if !strings.HasPrefix(first, "The pulls do not hold") || strings.Count(first, "The pulls do not hold") != 1 {
+		if !strings.HasPrefix(first, "Pods would wait") || strings.Count(first, "Pods would wait") != 1 {
 			t.Errorf("-o %s: want the verdict first and once, got\n%s", format, first)
 		}
 		if code != cli.ExitError || !strings.Contains(said(h), "interrupted before Pace") || strings.Contains(said(h), "a mirror") {

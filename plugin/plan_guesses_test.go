@@ -103,7 +103,7 @@ func TestASelectorMayOrMayNotMatch(t *testing.T) {
 		"a single pod":         {besideWeb(podsOf("Deployment", "db", "", "nodeSelector: {disk: a},")), to200Nodes, plugin.ExitOK, 8, 12, "node selector of db"},
 		"pods in a pool":       {besideWeb(podsOf("Deployment", "db", "replicas: 30,", "nodeSelector: {pool: a},")), to200Nodes, plugin.ExitHold, 128, 128, ""},
 		"Windows in a rollout": {agent("os: {name: windows}"), " --nodes 150 --roll-out", plugin.ExitUnknown, 2, 152, "agent"},
-		"accepted":             {agent("os: {name: windows}"), " --nodes 150 --roll-out --accept DaemonSetsOfOtherNodes", plugin.ExitOK, 2, 2, "The counted pulls hold"},
+		"accepted":             {agent("os: {name: windows}"), " --nodes 150 --roll-out --accept DaemonSetsOfOtherNodes", plugin.ExitOK, 2, 2, "The counted pulls succeed"},
 	})
 }
 

@@ -307,7 +307,7 @@ func TestCannotTellBeginsWithTheMargin(t *testing.T) {
 	})
 	p.run("plan", "-f", p.dir, "--nodes", "20", "--grow-to", "40")
 	said := strings.Join(strings.Fields(p.out.String()), " ")
-	const begins = "Cannot tell whether the pulls hold: the counted part uses 20 of 100 pulls at Docker Hub, which leaves 80, but not everything is counted. " +
+	const begins = "Cannot tell whether the pulls succeed: the counted part uses 20 of 100 pulls at Docker Hub, which leaves 80, but not everything is counted. " +
 		"4 further DaemonSets from Docker Hub would fit, but no more. not counted "
 	if !strings.HasPrefix(said, begins) || strings.Count(p.out.String(), "\nnot counted ") != 3 || strings.Count(said, "kubectl pace") != 1 || strings.Contains(said, "or accept") {
 		t.Errorf("want the margin, three obstacles and one step:\n%s", &p.out)

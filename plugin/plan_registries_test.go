@@ -62,13 +62,13 @@ func TestPlanKnowsTheLimitsOfRegistries(t *testing.T) {
 		code int
 		says string
 	}{
-		"inputs/hub-alias.yaml --nodes 40 --grow-to 160":              {ExitHold, "120 are needed, and Docker Hub allows 100 an hour"},
-		"repositories/hub-alias.yaml --nodes 40 --grow-to 200":        {ExitHold, "160 are needed, and Docker Hub allows 100 an hour"},
-		"inputs/hub-alias.yaml --nodes 40 --grow-to 160 --login=paid": {ExitHold, "120 are needed, and registry.hub.docker.com allows 100 an hour"},
+		"inputs/hub-alias.yaml --nodes 40 --grow-to 160":              {ExitHold, "120 pulls are needed, and Docker Hub allows 100 an hour"},
+		"repositories/hub-alias.yaml --nodes 40 --grow-to 200":        {ExitHold, "160 pulls are needed, and Docker Hub allows 100 an hour"},
+		"inputs/hub-alias.yaml --nodes 40 --grow-to 160 --login=paid": {ExitHold, "120 pulls are needed, and registry.hub.docker.com allows 100 an hour"},
 		"repositories/ecr-public.yaml --nodes 40 --grow-to 200":       {ExitHold, "(480 in total), and public.ecr.aws allows 1 a second"},
-		"inputs/budget-ignored.yaml --nodes 40 --grow-to 160":         {ExitHold, "120 are needed, and harbor.example.com allows 50 in 6 hours"},
+		"inputs/budget-ignored.yaml --nodes 40 --grow-to 160":         {ExitHold, "120 pulls are needed, and harbor.example.com allows 50 in 6 hours"},
 		"inputs/registry-needs-itself.yaml --nodes 3 --replace-nodes": {ExitUnknown, "serves the images of its own pods"},
-		"inputs/registry-needs-itself.yaml --nodes 3 --grow-to 6":     {ExitOK, "The pulls hold"},
+		"inputs/registry-needs-itself.yaml --nodes 3 --grow-to 6":     {ExitOK, "The pulls succeed"},
 	} {
 		t.Run(flags, func(t *testing.T) {
 			t.Parallel()

@@ -136,7 +136,7 @@ func TestRepositoriesThatOnceGotAWrongAnswer(t *testing.T) {
 		{name: "scale-up/switched-off", code: unknown, pulls: 8, codes: "PossibleExamples", says: "is not reached from"},
 		{name: "scale-up/switched-off", flags: "-f DIR --choose DIR/apps/logs", code: short, pulls: 168},
 		{name: "scale-up/choice-ignored", flags: "-f DIR/repo --choose DIR/repo/sensor/small.yaml --checkout https://git.example.invalid/vendor/sensor=DIR/sensor", code: ok, pulls: 16},
-		{name: "scale-up/wrong-headline", code: short, pulls: 164, says: "do not hold: 160 are needed, and Docker Hub"},
+		{name: "scale-up/wrong-headline", code: short, pulls: 164, says: "Pods would wait: 160 pulls are needed, and Docker Hub"},
 		{name: "scale-up/remedy-for-a-part", code: short, pulls: 160, codes: "UncountedImages", says: `"doFirst": "Set up a pull-through cache.*for the counted part`},
 		{name: "scale-up/failing-command", code: unknown, pulls: 8, codes: "InvalidManifests"},
 		{name: "scale-up/missing-secret-file", code: short, pulls: 160},
@@ -282,7 +282,7 @@ func TestTheAnswerSaysWhenDockerHubsWindowDecides(t *testing.T) {
   nodePools: [{name: nodes, nodes: %d}], workloads: [{name: agent, kind: DaemonSet}], policies: [{name: none, unpaced: {}}],
   timeline: [{at: 0s, setImage: {workload: agent}}, {at: 2h, setImage: {workload: agent}}]}}`
 	p := plannerOf(t, map[string]string{"80.yaml": fmt.Sprintf(twice, 80), "150.yaml": fmt.Sprintf(twice, 150), "agent.yaml": daemonSetOf("agent", "acme/agent:1")})
-	p.expect(p.run("simulate", p.dir+"/80.yaml"), plugin.ExitOK, "The pulls hold", "They do not hold if Docker Hub counts pulls over 6 hours")
+	p.expect(p.run("simulate", p.dir+"/80.yaml"), plugin.ExitOK, "The pulls succeed", "Pods would wait if Docker Hub counts pulls over 6 hours")
 	p.expect(p.run("simulate", p.dir+"/150.yaml"), plugin.ExitOK, "with credentials. Then", "as its documentation says, that is not enough")
 	p.expect(p.ask("-f DIR/agent.yaml --nodes 4").code, plugin.ExitOK, "from its headers", "usage/pulls/ says 6 hours")
 }

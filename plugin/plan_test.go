@@ -81,14 +81,14 @@ func TestPlanAnswersFirstAndFitsOneScreen(t *testing.T) {
 		first string
 		later []string
 	}{
-		"-f agents.yaml --nodes 40 --grow-to 90": {ExitOK, "The pulls hold: the event uses 100 of 100 pulls at Docker Hub, which leaves no margin.",
-			[]string{"The pulls hold up to 90 nodes; with 91, the longest wait of a pod is 1 hour", "do first Widen the margin"}},
-		"-f agents.yaml --nodes 40 --grow-to 200": {ExitHold, "The pulls do not hold: 320 are needed, and Docker Hub allows 100 an hour per egress IP.",
+		"-f agents.yaml --nodes 40 --grow-to 90": {ExitOK, "The pulls succeed: the event uses 100 of 100 pulls at Docker Hub, which leaves no margin.",
+			[]string{"The pulls succeed with up to 90 nodes; with 91, the longest wait of a pod is 1 hour", "do first Widen the margin"}},
+		"-f agents.yaml --nodes 40 --grow-to 200": {ExitHold, "Pods would wait: 320 pulls are needed, and Docker Hub allows 100 an hour per egress IP.",
 			[]string{"up to 90 nodes", "do first Set up a pull-through cache", "320 for DaemonSets (logs, metrics)", "unlimited bandwidth"}},
-		"-f agents.yaml --nodes 40 --grow-to 200 --mirror docker.io":                   {ExitOK, "The pulls hold: the event needs 320 pulls", []string{"still hold with 2,000 nodes"}},
-		"-f agents.yaml -f zones.yaml --nodes 10":                                      {ExitUnknown, "Cannot tell whether the pulls hold", []string{"No node is found", "(db)", "do first Check the number", "uses 20 of 100 pulls"}},
-		"-f docs/samples --nodes 10":                                                   {ExitOK, "The pulls hold", []string{"for DaemonSets (logs, metrics)"}},
-		"-f docs/samples/shop -f zones.yaml --nodes 40 --grow-to 120 --outage quay.io": {ExitHold, "The pulls do not hold", []string{"quay.io is also down", "No node is found"}},
+		"-f agents.yaml --nodes 40 --grow-to 200 --mirror docker.io":                   {ExitOK, "The pulls succeed: the event needs 320 pulls", []string{"still succeed with 2,000 nodes"}},
+		"-f agents.yaml -f zones.yaml --nodes 10":                                      {ExitUnknown, "Cannot tell whether the pulls succeed", []string{"No node is found", "(db)", "do first Check the number", "uses 20 of 100 pulls"}},
+		"-f docs/samples --nodes 10":                                                   {ExitOK, "The pulls succeed", []string{"for DaemonSets (logs, metrics)"}},
+		"-f docs/samples/shop -f zones.yaml --nodes 40 --grow-to 120 --outage quay.io": {ExitHold, "Pods would wait", []string{"quay.io is also down", "No node is found"}},
 	} {
 		t.Run(flags, func(t *testing.T) {
 			t.Parallel()
@@ -147,7 +147,7 @@ func TestEveryAnswerSaysWhatItDoesNotKnow(t *testing.T) {
 						t.Errorf("%s does not say %q:\n%.4000s", where, text, answer)
 					}
 				}
-				allClear := strings.Contains(answer, "The pulls hold:") || strings.Contains(answer, "What limits you: nothing")
+				allClear := strings.Contains(answer, "The pulls succeed:") || strings.Contains(answer, "What limits you: nothing")
 				if allClear != (tc.code == ExitOK) || name == "no DaemonSet" && strings.Contains(answer, "Try next") {
 					t.Errorf("%s does not fit the exit code %d, or gives advice for a short wait:\n%.4000s", where, tc.code, answer)
 				}
@@ -260,7 +260,7 @@ func TestPlanGivesNoVerdictOnManifestsWithMistakes(t *testing.T) {
 	// A pipe from `simulate import` loses the exit code, so the scenario itself has to tell.
 	h.expect(h.run(strings.Fields("simulate import -f agents.yaml -f web.yaml --nodes 4")...), ExitError)
 	files["saved.yaml"] = h.out.String()
-	h.expect(h.run("simulate", "saved.yaml"), ExitOK, "Cannot tell whether the pulls hold", "spec.replica")
+	h.expect(h.run("simulate", "saved.yaml"), ExitOK, "Cannot tell whether the pulls succeed", "spec.replica")
 }
 
 // The cluster has two nodes.

@@ -52,10 +52,8 @@ func newRollout(s *cli.Session) *cobra.Command {
 		Long: "Change the image of a workload, or restart it, and watch the rollout. The command first\n" +
 			"estimates how many pulls the rollout needs. It does not start a rollout that would take\n" +
 			"longer than --max-wait, or whose image is missing from the registry.\n\n" +
-			"DaemonSets, StatefulSets and Recreate Deployments delete each pod before they start its replacement.\n" +
-			"If pullFirst is in effect for the workload, Pace holds those deletions as for any other rollout, and\n" +
-			"the command shows them. Otherwise, it pre-pulls the new image of a DaemonSet or StatefulSet first,\n" +
-			"so that no pod is down during a pull.\n\n" +
+			"Unless pullFirst is in effect for a DaemonSet or StatefulSet, the command pre-pulls its new image\n" +
+			"first, so that no pod is down during a pull.\n\n" +
 			"The command does not edit workloads that Argo CD, Flux or Helm manage. Change such a workload\n" +
 			"at its source, and use --follow to watch the rollout.\n\n" +
 			"On a terminal, progress is shown live, as a tree of nodes and pods. Otherwise, each change is\n" +

@@ -69,16 +69,13 @@ func rootCommand(s *cli.Session) *cobra.Command {
 			"node has pulled the new images. A wrong tag or an expired pull secret then stops the rollout,\n" +
 			"and not the service.",
 		Example: s.Examples(
-			"# Find out why image pulls fail or are slow; this works without installing anything",
+			"# Find out why pulls fail, and which images can no longer be pulled; this needs no installation",
 			"doctor",
-			"# Find out whether growing from 40 to 200 nodes runs into a rate limit; this needs no cluster",
-			"plan -f manifests/ --nodes 40 --grow-to 200",
+			"audit -A",
 			"# See how pull first keeps services up during a broken release; this needs no cluster",
 			"simulate broken-release",
-			"# Install Pace in Shadow mode, in which it holds no pods",
-			"install --push registry.example.com/pace",
-			"# Show which pods are held, and why",
-			"status",
+			"# Find out whether growing from 40 to 200 nodes runs into a rate limit; this needs no cluster",
+			"plan -f manifests/ --nodes 40 --grow-to 200",
 		),
 		Annotations:       map[string]string{cobra.CommandDisplayNameAnnotation: name},
 		SilenceErrors:     true,
@@ -123,12 +120,13 @@ func addGroup(root *cobra.Command, title string, commands ...*cobra.Command) {
 	}
 }
 
-// usageTemplate returns cobra's template with wrapped flag descriptions. Only the root command lists kubectl's global
-// flags, because they would push a command's own help off the screen.
+// usageTemplate returns cobra's template with wrapped flag descriptions. As in kubectl's own help, no command lists the global
+// flags, because they would push its own help off the screen.
 func usageTemplate(root *cobra.Command) string {
 	return strings.NewReplacer(
-		".LocalFlags.FlagUsages", ".LocalFlags.FlagUsagesWrapped 100",
+		".LocalFlags.FlagUsages", ".LocalNonPersistentFlags.FlagUsagesWrapped 100",
+		".HasAvailableInheritedFlags", ".Root.HasAvailablePersistentFlags", // the root command inherits none
 		"{{.InheritedFlags.FlagUsages | trimTrailingWhitespaces}}",
-		`  kubectl's flags, such as -n and --context. "{{.Root.CommandPath}} --help" lists them.`,
+		`  kubectl's connection flags, such as -n and --context. "kubectl options" describes them.`,
 	).Replace(root.UsageTemplate())
 }

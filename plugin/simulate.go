@@ -39,7 +39,7 @@ func newSimulate(s *cli.Session) *cobra.Command {
 	o := &simulateOptions{s: s}
 	cmd := &cobra.Command{
 		Use:   "simulate FILE...",
-		Short: "Simulate a rollout or a scale-up offline, with and without Pace",
+		Short: "Simulate a scenario that you describe in a file, with and without Pace",
 		Long: "Simulate a scenario under each pacing policy that it lists, and compare the results. A scenario\n" +
 			"describes a cluster, its registries with their rate limits, and a timeline of events.\n\n" +
 			"FILE is a file, - for standard input, or the name of a built-in scenario (--list).\n" +

@@ -89,7 +89,7 @@ func shortened(shown, printed string) string {
 // exitCodeOf returns the exit code that goes with the output of a command. Only `plan` exits with its verdict.
 func exitCodeOf(command, printed string) int {
 	switch {
-	case command == "plan" && strings.HasPrefix(printed, "The pulls do not hold"):
+	case command == "plan" && (strings.HasPrefix(printed, "Pods would wait") || strings.HasPrefix(printed, "Pulls would fail")):
 		return ExitHold
 	case command == "plan" && strings.HasPrefix(printed, "Cannot tell"):
 		return ExitUnknown

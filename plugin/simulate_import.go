@@ -16,12 +16,9 @@ func newImport(s *cli.Session) *cobra.Command {
 		Short: "Write a scenario for the simulator from manifests or from the cluster",
 		Long: "Write a scenario that `simulate` runs as it is. Its list spec.assumptions says what is not\n" +
 			"counted, left out or assumed, and every result shows that list.\n\n" +
-			"With -f or -k, the workloads come from manifests, and no cluster is contacted. Otherwise the\n" +
-			"command reads the cluster's nodes, images, workloads, PullBudgets and PacePolicies, and\n" +
-			"changes nothing.\n\n" +
-			"--grow-to, --grow-by, --replace-nodes, --roll-out and --outage say what happens, and can be\n" +
-			"combined. --login and --mirror say what you already have. If no flag starts any pods, the\n" +
-			"cluster doubles. A cluster that is imported without any of these flags gets an empty timeline.\n\n" +
+			"As in `plan`, the workloads come from -f or -k, or else from the cluster, which is not changed.\n" +
+			"If no flag starts any pods, the cluster doubles. But a cluster that is imported without any flag\n" +
+			"for an event, a login or a mirror gets an empty timeline.\n\n" +
 			"With --anonymize, every name (namespaces, workloads, images, registries, pools,\n" +
 			"zones) is replaced by a hash with a random salt that is not stored.\n" +
 			"Numbers, sizes and the alphabetical order of names are kept.",

@@ -43,7 +43,7 @@ func TestInterruptedPlanKeepsItsVerdict(t *testing.T) {
 	if err := interruptedPlan(t, h, "table"); err == nil {
 		t.Error("an interrupted plan succeeds")
 	}
-	for _, want := range []string{"The pulls do not hold: 150 are needed", "left out The simulation was interrupted before Pace"} {
+	for _, want := range []string{"Pods would wait: 150 pulls are needed", "left out The simulation was interrupted before Pace"} {
 		if !strings.Contains(said(h), want) {
 			t.Errorf("the answer does not say %q:\n%s", want, &h.out)
 		}

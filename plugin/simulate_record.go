@@ -28,10 +28,8 @@ func newRecord(s *cli.Session) *cobra.Command {
 			"scenario for the simulator, which you complete by hand.\n" +
 			"Recording stops after the --for duration, or on Ctrl-C. `simulate replay` compares the\n" +
 			"trace with a simulation of the scenario in it.\n\n" +
-			"With --decisions, the command uses a port-forward to fetch the events that the controller\n" +
-			"has received and the decisions that it has made since it became the leader.\n" +
-			"The controller records its events and decisions only if you installed Pace with\n" +
-			"`install --trace 64Mi`.\n\n" +
+			"With --decisions, the command uses a port-forward to fetch the controller's events and decisions\n" +
+			"since it became the leader. That requires `install --trace 64Mi`.\n\n" +
 			"Nothing in the cluster is changed. Traces contain names of pods, nodes, images and\n" +
 			"workloads, and no secrets.",
 		Example: s.Examples("simulate record -n shop --for 10m > run.jsonl", "simulate record --decisions > decisions.jsonl"),

@@ -61,13 +61,13 @@ func TestSimulate(t *testing.T) {
 		words []string
 		not   string
 	}{
-		"goals are met":       {[]string{"wave.yaml"}, ExitOK, []string{"wave: all 2 goals are met", "POLICY", "none", "two", "Docker Hub allows 10 pulls a minute", "next", "kubectl pace simulate wave.yaml --html"}, "sha256"},
+		"goals are met":       {[]string{"wave.yaml"}, ExitOK, []string{"wave: all 2 goals are met", "REMEDY", "no change", "policy two", "Docker Hub allows 10 pulls a minute", "next", "kubectl pace simulate wave.yaml --html"}, "sha256"},
 		"a goal is missed":    {[]string{"missed.yaml"}, ExitHold, []string{"1 of 2 goals missed", "MISSED", "kubectl pace simulate solve missed.yaml --policy two --path 'registries[hub].limiters[0].limit' --goal 'throttled < 0'"}, ""},
 		"two files":           {[]string{"wave.yaml", "missed.yaml"}, ExitHold, []string{"all 2 goals are met", "1 of 2 goals missed"}, ""},
-		"one policy":          {[]string{"missed.yaml", "--policy", "none"}, ExitOK, []string{"its goal is met", "none"}, "two"},
+		"one policy":          {[]string{"missed.yaml", "--policy", "none"}, ExitOK, []string{"its goal is met", "no change"}, "two"},
 		"another seed":        {[]string{"wave.yaml", "--seed", "9", "--replications", "3"}, ExitOK, []string{"seed 9, 3 runs of each policy", "over all 3"}, ""},
 		"wide":                {[]string{"wave.yaml", "-o", "wide"}, ExitOK, []string{"sha256", "RELAXED FOR POLICY two", "met: 0", "WITH RESERVE", "429 RESPONSES", "registries[hub].limiters[0]"}, ""},
-		"names":               {[]string{"wave.yaml", "-o", "name"}, ExitOK, []string{"none\ntwo\n"}, "POLICY"},
+		"names":               {[]string{"wave.yaml", "-o", "name"}, ExitOK, []string{"none\ntwo\n"}, "THROTTLED"},
 		"no file":             {nil, ExitUsage, []string{"specify a scenario"}, ""},
 		"no such file":        {[]string{"gone.yaml"}, ExitError, []string{"gone.yaml", "simulate --list"}, ""},
 		"no such policy":      {[]string{"wave.yaml", "--policy", "pace"}, ExitUsage, []string{`no policy "pace"`, "none, two"}, ""},
@@ -101,6 +101,7 @@ func TestBuiltInAnswersFitTheFirstScreen(t *testing.T) {
 		t.Fatal(err)
 	}
 	opening := regexp.MustCompile(`(?s)\ASimulated: .*\nPace (changes nothing|makes this worse|.*delays others|.*\nPrice: )`)
+	finding := regexp.MustCompile(`\A(The pulls succeed|Pods would wait|Pulls would fail): `)
 	for _, story := range stories {
 		t.Run(story.Name, func(t *testing.T) {
 			t.Parallel()
@@ -111,8 +112,11 @@ func TestBuiltInAnswersFitTheFirstScreen(t *testing.T) {
 			}
 			verdict, rest, _ := strings.Cut(h.out.String(), "\n\n")
 			first := strings.Join(strings.Split(rest, "\n")[:5], "\n")
-			if !strings.HasPrefix(verdict, "The pulls ") || strings.Count(verdict, "\n") > 3 || !opening.MatchString(first) {
+			if !finding.MatchString(verdict) || strings.Count(verdict, "\n") > 3 || !opening.MatchString(first) {
 				t.Errorf("the answer begins with\n%s\n\n%s", verdict, first)
+			}
+			if heads := tableHead.FindAllString(h.out.String(), -1); len(heads) != 1 {
+				t.Errorf("want one table, got %q", heads)
 			}
 			for line := range strings.SplitSeq(h.out.String(), "\n") {
 				if len(line) > 100 {
@@ -121,6 +125,35 @@ func TestBuiltInAnswersFitTheFirstScreen(t *testing.T) {
 			}
 		})
 	}
+}
+
+// tableHead matches the first line of a table.
+var tableHead = regexp.MustCompile(`(?m)^[A-Z]+  +[A-Z].*$`)
+
+func TestTheOneTableHasWhatTheReaderNeeds(t *testing.T) {
+	t.Parallel()
+	for command, tc := range map[string]struct{ has, lacks []string }{
+		"broken-release":                  {[]string{"DOWNTIME", "no change", "Pace (do first)"}, []string{"POLICY", "a mirror", "ASSUMES"}},
+		"broken-release -o wide":          {[]string{"DOWNTIME", "a mirror", "POLICY"}, nil},
+		"broken-release --replications 2": {[]string{"POLICY", "[min-max]"}, []string{"REMEDY"}},
+		"release":                         {[]string{"RESTARTS", "a login and Pace", "a mirror"}, []string{"POLICY", "baked images"}},
+		"canary-at-the-gates":             {[]string{"-o wide shows", "Rollout step"}, []string{"POLICY"}},
+		"canary-at-the-gates -o wide":     {[]string{"WaitingForBudget"}, nil},
+	} {
+		h := simulateHarness(t, nil)
+		h.expect(h.run(strings.Fields("simulate "+command)...), ExitOK, tc.has...)
+		h.expectNone(tc.lacks...)
+	}
+}
+
+func TestGoalsAreToldFromTheVerdict(t *testing.T) {
+	t.Parallel()
+	const verdict = "The first sentence is about the cluster without Pace."
+	h := simulateHarness(t, map[string]string{"wave.yaml": wave, "ample.yaml": strings.Replace(wave, "limit: 10", "limit: 100", 1)})
+	h.expect(h.run("simulate", "broken-release"), ExitOK, "Pulls would fail", "its goal is met", verdict, "judged for the run with Pace")
+	h.expect(h.run("simulate", "wave.yaml"), ExitOK, "Pods would wait", "all 2 goals are met", verdict, "judged for the run that it names")
+	h.expect(h.run("simulate", "ample.yaml"), ExitOK, "The pulls succeed", "all 2 goals are met")
+	h.expectNone(verdict)
 }
 
 func TestTrialsRunOnlyWhereTheyAreShown(t *testing.T) {
@@ -191,7 +224,7 @@ func TestSimulateHTML(t *testing.T) {
 		t.Errorf("out.html is %.80q", written["out.html"])
 	}
 	h.expect(h.run("simulate", "wave.yaml", "--html", "-"), ExitOK, "<!DOCTYPE html>")
-	if strings.Contains(h.out.String(), "POLICY") {
+	if strings.Contains(h.out.String(), "REMEDY") {
 		t.Error("the table is in the page")
 	}
 	h.env.WriteFile = func(string, []byte) error { return fs.ErrPermission }

@@ -26,11 +26,8 @@ func newStatus(s *cli.Session) *cobra.Command {
 		Use:   "status [TYPE/NAME | --shadow [--since 24h]]",
 		Short: "Show which pods are held and whether Pace is healthy",
 		Long: "Show the services that are down because of an image pull, whether Pace holds their pods or not.\n" +
-			"Then show the pods, deletions and nodes that Pace holds, why, until when, and what to do.\n" +
-			"The remaining quota, Pace's own health, and the workloads that have waited longest follow. The\n" +
-			"output fits one screen, and -o wide lists everything. It also warns about workloads that would have\n" +
-			"to wait for quota if a node were lost. For each pool that grows while pulls are short, it shows the\n" +
-			"state of the scale-up, and why pods passed it unguarded.\n\n" +
+			"Then show what Pace holds, why, until when, and what to do. The remaining quota and Pace's own\n" +
+			"health follow. The output fits one screen, and -o wide lists everything.\n\n" +
 			"With a Deployment, Argo Rollout, StatefulSet, DaemonSet or node pool, show its nodes and pods as a\n" +
 			"tree. With --watch, the tree is redrawn until all pods are ready. The command then exits with\n" +
 			"code 0, or with code 1 if the rollout has failed.\n\n" +

@@ -60,7 +60,7 @@ func TestInstalledFromOutside(t *testing.T) {
 func runs(t *testing.T, plugin, image string) {
 	t.Helper()
 	for args, want := range map[string]string{
-		"version --client": "client v0.3.0", "install --dry-run": image, "simulate six-hours": "ALL READY",
+		"version --client": "client v0.3.0", "install --dry-run": image, "simulate six-hours": "THROTTLED",
 	} {
 		if got := command(t, t.Context(), []string{"HOME=" + t.TempDir()}, plugin, strings.Fields(args)...); !strings.Contains(got, want) {
 			t.Errorf("%s says no %q:\n%s", args, want, got)

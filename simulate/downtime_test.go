@@ -69,7 +69,7 @@ func TestServicesThatLoseAllPodsInAnUpgradeComeBeforeTheAllClear(t *testing.T) {
 	r := downtimeCase(t, "upgrade-outruns-pulls")
 	none := r.Baseline()
 	down := len(slices.DeleteFunc(slices.Clone(none.Workloads), func(w report.Workload) bool { return w.LowestReadyPods > 0 }))
-	wantMatches(t, firstLines(r), `^With or without Pace, `+report.Grouped(int64(down))+` of 50 services \(.* more\) lose all their pods`, `\nThe pulls hold`)
+	wantMatches(t, firstLines(r), `^With or without Pace, `+report.Grouped(int64(down))+` of 50 services \(.* more\) lose all their pods`, `\nThe pulls succeed`)
 	wantInAnswer(t, r, "Pace does not shorten the downtime", "`kubectl pace drain`")
 	plan := r.Plan()
 	wantNoMatch(t, wholeAnswer(r)+plan.DoFirst, "changes nothing|Nothing is required")
@@ -117,7 +117,7 @@ func TestOrdinaryRestartsAreNoDowntime(t *testing.T) {
 		"a Job that loses its node": {"kind: Job, replicas: 1, startup: {constant: 3m}", "{at: 1m, replaceNodes: {pool: p}}"},
 	} {
 		r := withRemedies(t, withSpec(t, "nodePools: [{name: p, nodes: 20}], workloads: [{name: app, "+tc.workload+"}], timeline: ["+tc.timeline+"]"))
-		if text := wholeAnswer(r); !strings.HasPrefix(text, "The pulls hold") || strings.Contains(text, "downtime") {
+		if text := wholeAnswer(r); !strings.HasPrefix(text, "The pulls succeed") || strings.Contains(text, "downtime") {
 			t.Errorf("%s:\n%s", name, text)
 		}
 	}

@@ -45,19 +45,23 @@ func TestAFailedImageIsNotAFailingRegistry(t *testing.T) {
 		},
 		"after an outage": {
 			"faults: [" + missing + ", {at: 0s, for: 15m, outage: {registry: own, mode: Reset}}]",
-			"2 are needed from registry.example.com, which is down; " + isMissing, push, missingJSON,
+			"2 pulls are needed from registry.example.com, which is down; " + isMissing, push, missingJSON,
 		},
 		"only an outage": {
 			"faults: [" + unmet + ", {at: 0s, for: 50m, outage: {registry: own, mode: Reset}}]",
-			"2 are needed from registry.example.com, which is down", prePull, `"outages":["registry.example.com"]`,
+			"2 pulls are needed from registry.example.com, which is down", prePull, `"outages":["registry.example.com"]`,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			s := decoded(t, "{apiVersion: pullpace.dev/v1alpha1, kind: Scenario, metadata: {name: t}, spec: {"+release+tc.spec+"}}")
 			r := run(t, s, simulate.Options{Trials: simulate.CheapTrials})
-			if headline, _ := r.Summary(); headline != "The pulls do not hold: "+tc.cause+"." {
-				t.Errorf("the headline is %q, want the cause %q", headline, tc.cause)
+			want := "Pulls would fail: " + tc.cause + "."
+			if tc.advice == prePull {
+				want = "Pods would wait: " + tc.cause + "."
+			}
+			if headline, _ := r.Summary(); headline != want {
+				t.Errorf("the headline is %q, want %q", headline, want)
 			}
 			var page strings.Builder
 			if err := report.HTML(&page, r); err != nil {

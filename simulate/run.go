@@ -31,9 +31,9 @@ type Options struct {
 	Now func() time.Time
 	// Trials says whether the scenario is run again to find what limits its result.
 	Trials Trials
-	// Verdict asks whether the pulls hold, which may take one more run. Trials include this.
+	// Verdict asks whether the pulls succeed, which may take one more run. Trials include this.
 	Verdict bool
-	// Seeds is the number of seeds with which the pulls have to hold; 0: only that of the scenario. All runs of the result have the
+	// Seeds is the number of seeds with which the pulls have to succeed; 0: only that of the scenario. All runs of the result have the
 	// seed with the worst verdict.
 	Seeds int
 	// Budgets are the PullBudgets that exist already. Advice to declare a limit changes one of these, if it is for that registry.

@@ -11,11 +11,11 @@ import (
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
-// PlanSeeds is the number of seeds with which the pulls of a plan have to hold.
+// PlanSeeds is the number of seeds with which the pulls of a plan have to succeed.
 const PlanSeeds = 3
 
 // withWorstSeed judges a scenario with its own seed and the following ones, and returns the simulation whose verdict is worst.
-// The first seed with which the pulls do not hold settles that, and throttled runs are slow, so no further seed is tried.
+// The first seed with which pods would wait settles that, and throttled runs are slow, so no further seed is tried.
 func withWorstSeed(ctx context.Context, s *scenario.Scenario, o Options) (*simulation, error) {
 	worst := newSimulation(s, o)
 	if err := worst.judge(ctx); err != nil || worst.result.Verdict == nil || o.Seeds <= 1 {

@@ -21,7 +21,7 @@ const (
 	// AllTrials runs trials however long they take.
 	AllTrials
 	// PlanTrials is CheapTrials without the trials that cannot change [report.Result.Plan]. Pace does not run in a very large event,
-	// or in a large one whose pulls hold.
+	// or in a large one whose pulls succeed.
 	PlanTrials
 )
 
@@ -70,7 +70,7 @@ func withReruns(ctx context.Context, r report.Result, spec *scenario.Spec, o Opt
 	case !o.Trials.affords(leastCost(baseline)):
 		r.TooLargeForTrials = needsRemedy
 		return r, nil
-	case !needsRemedy: // the pulls may still hold only in the shorter of Docker Hub's two windows
+	case !needsRemedy: // the pulls may still succeed only in the shorter of Docker Hub's two windows
 		return withOtherWindow(ctx, r, scenario.Option{Spec: *spec}, baseline, o)
 	}
 	r, err := withRemedies(ctx, r, spec, o)

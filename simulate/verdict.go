@@ -14,7 +14,7 @@ import (
 // isAsItIs reports whether a run is of the cluster as it is: without pacing, and without an option.
 func (j *job) isAsItIs() bool { return j.policy.Unpaced != nil && j.variant.Name == "" }
 
-// withVerdict adds the verdict to a result. The pulls hold only if they hold in every replication.
+// withVerdict adds the verdict to a result. The pulls succeed only if they do in every replication.
 func withVerdict(ctx context.Context, r report.Result, runs []*job, o Options) (report.Result, error) {
 	judged := runs[max(0, slices.IndexFunc(runs, func(j *job) bool { return !j.figures.Holds() }))]
 	free := judged

@@ -35,7 +35,7 @@ func judged(t *testing.T, spec string) report.Result {
 
 func TestTheVerdictComparesNeededWithAllowed(t *testing.T) {
 	t.Parallel()
-	const cannotTell = "Cannot tell whether the pulls hold"
+	const cannotTell = "Cannot tell whether the pulls succeed"
 	for name, tc := range map[string]struct {
 		spec     string
 		want     report.Finding
@@ -44,34 +44,34 @@ func TestTheVerdictComparesNeededWithAllowed(t *testing.T) {
 	}{
 		"room to spare":                {twoAgents + joining("20"), report.Hold, "uses 40 of 100 pulls at Docker Hub, which leaves a margin of 60.", new(int64(60))},
 		"the whole quota":              {twoAgents + joining("50"), report.Hold, "uses 100 of 100 pulls at Docker Hub, which leaves no margin.", new(int64(0))},
-		"one node more":                {twoAgents + joining("51"), report.DoNotHold, "102 are needed, and Docker Hub allows 100 an hour per egress IP.", new(int64(-2))},
-		"more than the horizon allows": {"horizon: 90m, " + twoAgents + joining("200"), report.DoNotHold, "400 are needed, and", new(int64(-300))},
+		"one node more":                {twoAgents + joining("51"), report.DoNotHold, "102 pulls are needed, and Docker Hub allows 100 an hour per egress IP.", new(int64(-2))},
+		"more than the horizon allows": {"horizon: 90m, " + twoAgents + joining("200"), report.DoNotHold, "400 pulls are needed, and", new(int64(-300))},
 		"two egress IPs": {"egress: [{name: default, ips: 2}], " + twoAgents + joining("120"), report.DoNotHold,
-			"120 are needed within 1 hour (240 in total), and", new(int64(-20))},
+			"120 pulls are needed within 1 hour (240 in total), and", new(int64(-20))},
 		"two waves in different windows": {twoAgents + "timeline: [{at: 0s, addNodes: {pool: p, count: 30}}, {at: 2h, addNodes: {pool: p, count: 45}}]", report.Hold,
 			"uses 90 of 100 pulls at Docker Hub at its peak (150 in total)", new(int64(10))},
 		// The others take one pull a minute, and have taken 30 after half an hour.
 		"other clients": {"egress: [{name: default, foreign: {perWindow: 60}}], " + twoAgents + "timeline: [{at: 30m, addNodes: {pool: p, count: 10}}]", report.Hold,
 			"uses 50 of 100 pulls at Docker Hub together with other clients", new(int64(50))},
 		"a token bucket": {hubAllows("{type: TokenBucket, rate: 1/m, burst: 10}") + twoAgents + joining("15"), report.DoNotHold,
-			"30 are needed, and Docker Hub allows 1 a minute, 10 at once per egress IP.", new(int64(-20))},
+			"30 pulls are needed, and Docker Hub allows 1 a minute, 10 at once per egress IP.", new(int64(-20))},
 		"the tighter of two limits": {hubAllows("{type: RollingLog, limit: 500, window: 6h}, {type: RollingLog, limit: 50, window: 1h}") + twoAgents + joining("20"), report.Hold,
 			"uses 40 of 50 pulls", new(int64(10))},
 		"a limit that is lowered": {"faults: [{at: 0s, for: 2h, quota: {registry: hub, limit: 10}}], " + twoAgents + "timeline: [{at: 1m, addNodes: {pool: p, count: 20}}]", report.DoNotHold,
-			"40 are needed, and Docker Hub allows 10 after its rate limit changes.", new(int64(-30))},
+			"40 pulls are needed, and Docker Hub allows 10 after its rate limit changes.", new(int64(-30))},
 		"an outage": {hubAllows("") + "faults: [{at: 0s, for: 1h, outage: {registry: hub, mode: Reset}}], " + twoAgents + joining("5"), report.DoNotHold,
-			"10 are needed from Docker Hub, which is down.", nil},
+			"10 pulls are needed from Docker Hub, which is down.", nil},
 		"no rate limit": {hubAllows("") + twoAgents + joining("5"), report.Hold, "needs 10 pulls, for which no rate limit is assumed.", nil},
 		"a warm mirror": {"mirrors: [{name: m, for: [hub], warm: [logs, metrics]}], " + twoAgents + joining("5"), report.Hold,
 			"needs 10 pulls, and thanks to the mirror none counts against the rate limit of Docker Hub.", nil},
 		// 100 images of 100 MB are 80 Gbit, which take 800 s.
 		"slow downloads": {hubAllows("") + "egress: [{name: default, bandwidth: 100Mbps}], " + twoAgents + joining("50"), report.DoNotHold,
-			"none is throttled, but downloads keep pods waiting for over 10 minutes.", nil},
+			"no pull is throttled, but downloads keep pods waiting for over 10 minutes.", nil},
 		// Each of 60 nodes unpacks for 20 s, one after the other.
 		"a slow rollout of quick pulls": {hubAllows("") + "nodePools: [{name: p, nodes: 60, runtime: {unpack: 5MBps}}], workloads: [{name: agent, kind: DaemonSet}], timeline: [{at: 0s, setImage: {workload: agent}}]",
 			report.Hold, "needs 60 pulls", nil},
 		"something is missing":                  {lacksChart + twoAgents + joining("20"), report.CannotTell, cannotTell, nil},
-		"what is counted is too much already":   {lacksChart + twoAgents + joining("51"), report.DoNotHold, "102 are needed", new(int64(-2))},
+		"what is counted is too much already":   {lacksChart + twoAgents + joining("51"), report.DoNotHold, "102 pulls are needed", new(int64(-2))},
 		"pods that get no node":                 {"nodePools: [{name: p, nodes: 5}], workloads: [" + onePerNode + "]", report.CannotTell, cannotTell, nil},
 		"the run ends before the pods have run": {"horizon: 1m, nodePools: [{name: p, nodes: 1}], workloads: [{name: db, kind: StatefulSet, replicas: 50, cold: true}]", report.CannotTell, cannotTell, nil},
 	} {
@@ -90,7 +90,7 @@ func TestTheVerdictComparesNeededWithAllowed(t *testing.T) {
 }
 
 // Each of 10 pulls fails with a probability of 2 %, so about one replication in five has a failure.
-func TestThePullsHoldOnlyIfTheyHoldInEveryReplication(t *testing.T) {
+func TestThePullsSucceedOnlyIfTheyDoInEveryReplication(t *testing.T) {
 	t.Parallel()
 	spec := "registries: [{name: hub, host: docker.io, failures: {fraction: 0.02}}], " + twoAgents + joining("5")
 	if first := judged(t, spec).Verdict.Result; first != report.Hold {

@@ -390,7 +390,7 @@ func BenchmarkImport(b *testing.B) {
 	}
 }
 
-// A cause without words would be missing from the assumptions, and the pulls would hold without it.
+// A cause without words would be missing from the assumptions, and the pulls would succeed without it.
 func TestEveryCauseHasWords(t *testing.T) {
 	t.Parallel()
 	source, err := os.ReadFile("../internal/manifest/omissions.go")

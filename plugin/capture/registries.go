@@ -255,7 +255,7 @@ func (s *capture) assumePullSecrets() {
 	a := scenario.Assumption{
 		Code: "PullSecrets", Weight: scenario.LeftOut, Objects: s.namesOf(s.hasPullSecret),
 		Message: "The pull secrets (imagePullSecrets) of %s do not change a rate limit here, because their registries and accounts are not known.",
-		Action:  "If they hold credentials for the rate-limited registry, use --login or --login=paid.",
+		Action:  "If they contain credentials for the rate-limited registry, use --login or --login=paid.",
 	}
 	raisesLimit := func(host string) bool {
 		return registries.Of(host).MoreWithLogin() && s.rateLimitOf(host).basis == publishedLimit && s.pullSecretsAreFor(host)

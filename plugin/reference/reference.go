@@ -28,14 +28,14 @@ Scripts should use ` + "`-o json`" + ` or ` + "`-o yaml`" + `, whose field names
 | 0 | The command succeeded, or the change is allowed. |
 | 1 | An error occurred. Nothing was changed unless the message says so. |
 | 2 | The command line is invalid. |
-| 3 | Pods would be held, the pulls of a plan do not hold, there are findings, or a goal was missed. |
+| 3 | Pods would wait, pulls would fail, there are findings, or a goal was missed. |
 | 4 | The workload is paused, or the command timed out. |
 | 5 | No problem was found, but some checks were inconclusive. |
 
-Two names change their meaning with the command:
+Any command can exit with code 1 or 2. Two names change their meaning with the command:
 
-- **"Hold" is good news from ` + "`plan`" + `, and bad news from ` + "`cost` and `check`" + `.** In the JSON of ` + "`plan`, `Hold`" + ` means that the pulls
-  succeed (exit code 0). In that of ` + "`cost` and `check`, `hold`" + ` means that pods would wait (exit code 3).
+- In the JSON of ` + "`plan` and `simulate`, the result `Hold`" + ` means that the pulls succeed. In that of ` + "`cost` and `check`, `hold`" + ` means
+  that pods would wait.
 - ` + "`--nodes`" + ` counts the existing nodes in ` + "`plan` and `simulate import`" + `, the new nodes in ` + "`cost` and `check scaleup`" + `, the nodes to
   test in ` + "`check mirror`" + `, and the nodes to pull onto in ` + "`prepull`" + `.
 
@@ -46,56 +46,71 @@ func Write(w io.Writer, root *cobra.Command) error {
 	var page strings.Builder
 	fmt.Fprintf(&page, heading, "`"+root.CommandPath()+"`")
 	index(&page, root)
-	commands(&page, root)
-	page.WriteString("## Flags of every command\n\n")
-	flags(&page, root.PersistentFlags())
+	all := below(root)
+	shared := sharedFlags(all)
+	page.WriteString("## Shared flags\n\nEvery command takes kubectl's connection flags, which `kubectl options` describes: " + names(root.PersistentFlags()) + ".\n\n")
+	fmt.Fprintf(&page, "Several commands take these flags:\n\n```\n%s```\n\n", shared.FlagUsages())
+	for i, cmd := range all {
+		command(&page, cmd, shared, all[:i])
+	}
 	_, err := io.WriteString(w, strings.TrimRight(page.String(), "\n")+"\n")
 	return err
 }
 
 // index links to the commands, in the groups of the help.
 func index(page *strings.Builder, root *cobra.Command) {
-	page.WriteString("| group | command | purpose |\n| --- | --- | --- |\n")
 	for _, group := range root.Groups() {
+		fmt.Fprintf(page, "**%s**\n\n", group.ID)
 		for _, cmd := range root.Commands() {
 			if cmd.GroupID == group.ID {
-				anchor := strings.ReplaceAll(cmd.CommandPath(), " ", "-")
-				fmt.Fprintf(page, "| %s | [`%s`](#%s) | %s |\n", group.ID, cmd.Name(), anchor, cmd.Short)
+				fmt.Fprintf(page, "- %s: %s\n", link(cmd), cmd.Short)
 			}
 		}
+		page.WriteString("\n")
 	}
-	page.WriteString("\n")
 }
 
-// commands writes all visible commands below parent, sorted by name.
-func commands(page *strings.Builder, parent *cobra.Command) {
+func link(cmd *cobra.Command) string {
+	return fmt.Sprintf("[`%s`](#%s)", cmd.Name(), strings.ReplaceAll(cmd.CommandPath(), " ", "-"))
+}
+
+// below returns all visible commands below parent, sorted by name.
+func below(parent *cobra.Command) (all []*cobra.Command) {
 	for _, cmd := range parent.Commands() {
 		if cmd.IsAvailableCommand() {
-			command(page, cmd)
-			commands(page, cmd)
+			all = append(append(all, cmd), below(cmd)...)
 		}
 	}
+	return all
 }
 
-// exitCode matches the start of a line in the list of exit codes, which Markdown would join into one paragraph.
-var exitCode = regexp.MustCompile(`(?m)^  ([0-9])  `)
+var (
+	// exitCode matches the start of a line in the list of exit codes, which Markdown would join into one paragraph.
+	exitCode = regexp.MustCompile(`(?m)^  ([0-9])  `)
+	// usualExitCode matches the lines of that list which add nothing to the table at the top of the page.
+	usualExitCode = regexp.MustCompile(`(?m)^  (1  An error occurred|2  The command line is invalid)\.\n`)
+)
 
-func command(page *strings.Builder, cmd *cobra.Command) {
-	fmt.Fprintf(page, "## %s\n\n", cmd.CommandPath())
-	fmt.Fprintf(page, "%s\n\n```\n%s\n```\n\n", exitCode.ReplaceAllString(cmp.Or(cmd.Long, cmd.Short+"."), "- $1: "), cmd.UseLine())
-	flags(page, cmd.LocalNonPersistentFlags())
+func command(page *strings.Builder, cmd *cobra.Command, shared *pflag.FlagSet, earlier []*cobra.Command) {
+	text := usualExitCode.ReplaceAllString(cmp.Or(cmd.Long, cmd.Short+"."), "")
+	fmt.Fprintf(page, "## %s\n\n%s\n\n", cmd.CommandPath(), exitCode.ReplaceAllString(text, "- $1: "))
+	var references []string
+	common, own := split(cmd.LocalNonPersistentFlags(), shared)
+	if common.HasAvailableFlags() {
+		references = append(references, "[Shared flags](#shared-flags): "+names(common)+".")
+	}
+	for _, other := range earlier {
+		if same, rest := split(own, other.LocalNonPersistentFlags()); count(same) >= minRepeated {
+			references = append(references, "As in "+link(other)+": "+names(same)+".")
+			own = rest
+		}
+	}
+	fmt.Fprintf(page, "```\n%s\n```\n\n", strings.TrimSpace(cmd.UseLine()+"\n\n"+own.FlagUsages()))
+	if len(references) > 0 {
+		page.WriteString(strings.Join(references, "\n") + "\n\n")
+	}
 	if cmd.Example != "" {
 		prompts := strings.NewReplacer("  "+cmd.Root().CommandPath(), "$ "+cmd.Root().CommandPath(), "  # ", "# ")
 		fmt.Fprintf(page, "```console\n%s\n```\n\n", prompts.Replace(cmd.Example))
-	}
-}
-
-// flags writes the flags as --help shows them.
-func flags(page *strings.Builder, set *pflag.FlagSet) {
-	if home := set.Lookup("cache-dir"); home != nil {
-		home.DefValue = "" // the default is in the home of whoever runs this
-	}
-	if set.HasAvailableFlags() {
-		fmt.Fprintf(page, "```\n%s```\n\n", set.FlagUsages())
 	}
 }

@@ -83,7 +83,7 @@ func PlanPage(w io.Writer, plan Plan, st Style) error {
 	p.unabridgedField("uncertain", strings.TrimPrefix(plan.Uncertainty, "Uncertain: "))
 	if choices := plan.Result.Choices(); st.Wide || hasRecommendation(choices) || plan.Declaration != nil {
 		mark := cmp.Or(when(plan.Result.FailsForLostImages(), " (do next)"), doFirst)
-		p.section(remedyTable(Where(choices, func(c report.Choice) bool { return st.Wide || !c.Minor }), mark))
+		p.section(remedyTable(Where(choices, func(c report.Choice) bool { return st.Wide || !c.Minor }), mark, false))
 	}
 	if st.Wide {
 		p.blank()
@@ -191,19 +191,27 @@ func hasRecommendation(choices []report.Choice) bool {
 
 const doFirst = " (do first)"
 
-// remedyTable compares the remedies. The recommended one gets the mark.
-func remedyTable(choices []report.Choice, mark string) table {
-	heads := []string{"REMEDY", ">LONGEST WAIT", ">MEAN WAIT", "?>THROTTLED", "?ASSUMES"}
+// remedyTable compares the remedies. The recommended one gets the mark. Downtime and restarts take the room of the mean wait.
+func remedyTable(choices []report.Choice, mark string, withRestarts bool) table {
 	hasDowntime := slices.ContainsFunc(choices, func(c report.Choice) bool { return c.Downtime != "" })
+	heads := []string{"REMEDY"}
 	if hasDowntime {
-		heads = []string{"REMEDY", ">DOWNTIME", ">LONGEST WAIT", "+>MEAN WAIT", "?>THROTTLED", "?ASSUMES"}
+		heads = append(heads, ">DOWNTIME")
 	}
+	heads = append(heads, ">LONGEST WAIT", when(hasDowntime || withRestarts, "+")+">MEAN WAIT", "?>THROTTLED")
+	metrics := []string{"podReadySeconds.max", "podReadySeconds.mean", "throttledAttempts"}
+	if withRestarts {
+		heads = append(heads, "?>RESTARTS")
+		metrics = append(metrics, "restarts")
+	}
+	assumes := slices.ContainsFunc(choices, func(c report.Choice) bool { return c.Run.Alone && c.Run.Assumes != "" })
+	heads = append(heads, when(!assumes, "+")+"?ASSUMES")
 	return rows(heads, choices, func(c report.Choice) []any {
 		cells := []any{c.Name + when(c.Recommended, mark)}
 		if hasDowntime {
 			cells = append(cells, c.Downtime)
 		}
-		cells = withFigures(cells, c.Run, "podReadySeconds.max", "podReadySeconds.mean", "throttledAttempts")
+		cells = withFigures(cells, c.Run, metrics...)
 		return append(cells, when(c.Run.Alone, c.Run.Assumes))
 	})
 }

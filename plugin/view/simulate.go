@@ -46,7 +46,7 @@ type Story struct {
 	Story string `json:"story"`
 }
 
-// SimulationPage shows the verdict and the answer in sentences, then the figures of each policy and the goals. Small differences,
+// SimulationPage shows the verdict and the answer in sentences, then one table and the goals. The other tables, small differences,
 // the meaning of the columns, the goals that are met and the hash are left to `-o wide`.
 func SimulationPage(w io.Writer, s Simulation, st Style) error {
 	p := fitted(st)
@@ -65,11 +65,13 @@ func SimulationPage(w io.Writer, s Simulation, st Style) error {
 		p.declaration(d)
 	}
 	compared := s.remedies(p)
-	p.blank()
-	s.policies(p)
-	s.clusters(p)
-	s.steps(p)
+	if st.Wide || !compared {
+		p.blank()
+		s.policies(p)
+	}
 	if st.Wide {
+		s.clusters(p)
+		s.steps(p)
 		s.details(p)
 		s.trials(p)
 		s.workloads(p)
@@ -79,13 +81,15 @@ func SimulationPage(w io.Writer, s Simulation, st Style) error {
 	p.line("%s: %s", s.Scenario, s.verdict())
 	s.goals(p)
 	p.repeated("note", s.notes(), "")
-	took := when(s.WallSeconds > 0, fmt.Sprintf(" in %.1fs", s.WallSeconds))
-	p.field("run", "seed %d, %s of each policy, %s events%s", s.Seed, Noun(s.Replications, "run"), report.Grouped(s.Events), took)
+	if st.Wide || s.Replications > 1 {
+		took := when(s.WallSeconds > 0, fmt.Sprintf(" in %.1fs", s.WallSeconds))
+		p.field("run", "seed %d, %s of each policy, %s events%s", s.Seed, Noun(s.Replications, "run"), report.Grouped(s.Events), took)
+	}
 	if st.Wide {
 		p.field("trust", "docs/fidelity.md says what is modelled, and how the simulator compares with a cluster")
 		p.field("log", "sha256 %s", s.LogSHA256)
 	} else {
-		p.field("more", "-o wide explains the columns, and shows every difference, goal and workload")
+		p.field("more", "-o wide shows %s", s.onlyWide())
 	}
 	if s.Next != "" {
 		p.nextCommand("%s", s.Next)
@@ -93,14 +97,54 @@ func SimulationPage(w io.Writer, s Simulation, st Style) error {
 	return p.flush(w)
 }
 
-// remedies compares all runs, if there are more than the table of policies has. If none helps, only `-o wide` shows them.
+// remedies compares all runs, if there are more than the table of policies has. Without `-o wide`, it takes the place of that
+// table, and leaves out the standard remedies that do not help. That table stays if none helps, or if it has the ranges over
+// several replications.
 func (s Simulation) remedies(p *page) (shown bool) {
 	choices := s.Choices()
-	if len(s.Remedies)+len(s.Safeguards) == 0 || !p.style.Wide && !hasRecommendation(choices) && s.Declaration() == nil {
+	if len(s.Remedies)+len(s.Safeguards) == 0 {
 		return false
 	}
-	p.section(remedyTable(choices, doFirst))
+	if p.style.Wide {
+		p.section(remedyTable(choices, doFirst, false))
+		return true
+	}
+	if s.Replications > 1 || !hasRecommendation(choices) && s.Declaration() == nil {
+		return false
+	}
+	choices = Where(choices, func(c report.Choice) bool { return !c.Minor || s.hasPolicy(c.Run.Name) })
+	restartsDiffer := slices.ContainsFunc(choices, func(c report.Choice) bool { return c.Run.Restarts != choices[0].Run.Restarts })
+	p.section(remedyTable(choices, doFirst, restartsDiffer))
 	return true
+}
+
+func (s Simulation) hasPolicy(name string) bool {
+	return slices.ContainsFunc(s.Policies, func(run report.Policy) bool { return run.Name == name })
+}
+
+// onlyWide says what `-o wide` adds.
+func (s Simulation) onlyWide() string {
+	hasClusters := slices.ContainsFunc(s.Policies, func(run report.Policy) bool { return len(run.Clusters) > 0 })
+	hasSteps := slices.ContainsFunc(s.Policies, func(run report.Policy) bool { return len(run.Steps) > 0 })
+	return "more figures, and every goal" + when(hasClusters, ", cluster") + when(hasSteps, ", Rollout step") + " and workload"
+}
+
+// goalsBesideVerdict says why goals are met although the verdict is bad. Otherwise it is empty.
+func (s Simulation) goalsBesideVerdict() string {
+	if s.Verdict == nil || s.Verdict.Result != report.DoNotHold || s.Missed() == len(s.Goals) {
+		return ""
+	}
+	const verdict = "The first sentence is about the cluster without Pace. "
+	isWithoutPace := func(g report.Goal) bool {
+		return !slices.ContainsFunc(s.Policies, func(run report.Policy) bool { return run.Name == g.Policy && run.Paced })
+	}
+	switch {
+	case slices.ContainsFunc(s.Goals, isWithoutPace):
+		return verdict + "Each goal is judged for the run that it names."
+	case len(s.Goals) == 1:
+		return verdict + "The goal is judged for the run with Pace."
+	}
+	return verdict + "The goals are judged with Pace."
 }
 
 // assumptions lists those that neither the verdict nor the table of remedies has shown.
@@ -126,6 +170,7 @@ func (s Simulation) goals(p *page) {
 		p.field(name, "%s  %s  %s", g.Policy, g.Sentence(), painted{g.Outcome(s.Replications), goodIf(g.Met, bad)})
 		name = ""
 	}
+	p.optional("note", s.goalsBesideVerdict())
 	p.optional("note", shown.GoalNote())
 }
 
@@ -234,26 +279,24 @@ func (p *page) moreRows(more int) {
 	}
 }
 
-// steps shows the gates at which a Rollout was held, and why. With `-o wide` it shows all steps.
+// steps shows the steps of each Rollout, and why its gates held it.
 func (s Simulation) steps(p *page) {
-	t := table{heads: []string{"POLICY", "ROLLOUT", "IMAGE", ">STEP", "DOES", ">PODS", ">STARTED", ">WAITED", "+>WENT ON", "+>ASKED", "?WHY"}}
+	t := table{heads: []string{"POLICY", "ROLLOUT", "IMAGE", ">STEP", "DOES", ">PODS", ">STARTED", ">WAITED", ">WENT ON", ">ASKED", "?WHY"}}
 	more := 0
 	for _, policy := range s.Policies {
 		for _, step := range policy.Steps {
-			switch {
-			case step.Held == "" && !p.style.Wide:
-			case len(t.rows) == maxRows:
+			if len(t.rows) == maxRows {
 				more++
-			default:
-				pods, asked := dash(when(step.Gate(), fmt.Sprint(step.Opens))), dash(when(step.Asked > 0, fmt.Sprint(step.Asked)))
-				t.row(policy.Name, step.Workload, step.Image, step.Step, step.Does, pods, report.Span(&step.StartedSeconds), report.Span(step.WaitedSeconds),
-					report.Span(step.WentOnSeconds), asked, step.Why())
+				continue
 			}
+			pods, asked := dash(when(step.Gate(), fmt.Sprint(step.Opens))), dash(when(step.Asked > 0, fmt.Sprint(step.Asked)))
+			t.row(policy.Name, step.Workload, step.Image, step.Step, step.Does, pods, report.Span(&step.StartedSeconds), report.Span(step.WaitedSeconds),
+				report.Span(step.WentOnSeconds), asked, step.Why())
 		}
 	}
 	p.section(t)
 	p.moreRows(more)
-	if len(t.rows) > 0 && p.style.Wide {
+	if len(t.rows) > 0 {
 		p.line("%s", painted{"These are the steps of Argo Rollouts. PODS is how many pods may run the new image after a gate, and ASKED is how many times the gate checked the quota.", faint})
 	}
 }

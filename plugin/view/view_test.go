@@ -118,6 +118,7 @@ func screens() map[string]screen {
 		"simulate":                 drawn(sampleSimulation(), SimulationPage),
 		"simulate-wide":            drawn(sampleSimulation(), SimulationPage),
 		"simulate-free":            drawn(freeSimulation(), SimulationPage),
+		"simulate-free-wide":       drawn(freeSimulation(), SimulationPage),
 		"simulate-endless":         drawn(endlessSimulation(), SimulationPage),
 		"sweep":                    drawn(sampleSweep(), SweepTable),
 		"solve":                    drawn(sampleSolution(), SolutionPage),

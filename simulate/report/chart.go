@@ -68,8 +68,8 @@ func (r Result) charted() []Policy {
 
 func class(i int) string { return fmt.Sprintf("c%d", i%8) }
 
-// colour returns the class of a run among the charted ones. The first colour is red, which a run gets only if its pulls do
-// not hold and pods wait for them.
+// colour returns the class of a run among the charted ones. The first colour is red, which a run gets only if its pulls are
+// throttled, fail or are slow, and pods wait for them.
 func (r Result) colour(charted []Policy, p Policy) string {
 	i := slices.IndexFunc(charted, func(shown Policy) bool { return shown.Name == p.Name })
 	if i < 0 || i == 0 && (p.Holds() || r.longestWait(p) < worthwhile) {

@@ -153,7 +153,7 @@ func TestPageBeginsWithTheAnswerAndFoldsTheRestAway(t *testing.T) {
 	t.Parallel()
 	open, _, _ := strings.Cut(drawn(t, sample()), "\n<details>")
 	rest := open
-	for _, want := range []string{"2 March 2026", "The pulls do not hold: 250 are needed", "6 charts are not counted", "helm template a", "Remedies", "Pulls by cause", "Each image has 100 MB", "Over time"} {
+	for _, want := range []string{"2 March 2026", "Pods would wait: 250 pulls are needed", "6 charts are not counted", "helm template a", "Remedies", "Pulls by cause", "Each image has 100 MB", "Over time"} {
 		_, after, found := strings.Cut(rest, want)
 		if !found {
 			t.Fatalf("%q is missing or out of order", want)

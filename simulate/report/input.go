@@ -1,9 +1,6 @@
 package report
 
-import (
-	"slices"
-	"strings"
-)
+import "slices"
 
 // Input accounts for the manifests that `plan` has read. Each object is in exactly one of the lists, and so is each file or
 // directory that gave no object of its own.
@@ -12,7 +9,7 @@ type Input struct {
 	Counted []InputEntry `json:"counted"`
 	// NoPull lists what is known to cause no pull, and what the user has accepted or not chosen.
 	NoPull []InputEntry `json:"noPull"`
-	// NotCounted lists all the rest, including objects of which only a part is counted. The pulls hold only if it is empty.
+	// NotCounted lists all the rest, including objects of which only a part is counted. The pulls succeed only if it is empty.
 	NotCounted []InputEntry `json:"notCounted"`
 }
 
@@ -85,7 +82,7 @@ func (r Result) HasAccepted() bool {
 }
 
 // narrowed adds to a verdict in words what the user has chosen and accepted, because it is about the rest only.
-func (r Result) narrowed(headline string, sentences []string) (string, []string) {
+func (r Result) narrowed(sentences []string) []string {
 	const room = 200
 	var first []string
 	for _, a := range r.Assumptions {
@@ -93,12 +90,9 @@ func (r Result) narrowed(headline string, sentences []string) (string, []string)
 		if isAccepted || a.Code == ChosenAlternatives || a.Code == UnreachedFiles {
 			first = append(first, a.Sentence(room))
 		}
-		if isAccepted {
-			headline = strings.Replace(headline, "The pulls hold", "The counted pulls hold", 1)
-		}
 	}
 	if r.finds(CannotTell) { // the margin comes first, because there is no verdict to qualify
-		return headline, append(sentences, first...)
+		return append(sentences, first...)
 	}
-	return headline, append(first, sentences...)
+	return append(first, sentences...)
 }

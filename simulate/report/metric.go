@@ -90,9 +90,9 @@ func Holds(actual *float64, op string, value float64) bool {
 	if actual == nil {
 		return false
 	}
-	// comparisons that hold if the figure is below, equal to or above the value
-	holding := [3][]string{{"<", "<=", "!="}, {"==", "<=", ">="}, {">", ">=", "!="}}
-	return slices.Contains(holding[1+cmp.Compare(*actual, value)], op)
+	// comparisons that are true if the figure is below, equal to or above the value
+	satisfied := [3][]string{{"<", "<=", "!="}, {"==", "<=", ">="}, {">", ">=", "!="}}
+	return slices.Contains(satisfied[1+cmp.Compare(*actual, value)], op)
 }
 
 // Check compares a goal with all replications of its policy.

@@ -26,7 +26,7 @@ type NodeOnlyImage struct {
 }
 
 // WithNodeOnlyImages adds what no simulation shows: the images that new nodes cannot pull, and those that they never pull. If the
-// nodes of a lost image are replaced, the pulls do not hold. The simulation must then have left out the pods of that image.
+// nodes of a lost image are replaced, the verdict is DoNotHold. The simulation must then have left out the pods of that image.
 func (r Result) WithNodeOnlyImages(lost, preloaded []NodeOnlyImage, replacesNodes bool) Result {
 	r.LostImages = lost
 	r.PreloadedImages = preloaded
@@ -41,7 +41,7 @@ func (r Result) WithNodeOnlyImages(lost, preloaded []NodeOnlyImage, replacesNode
 	return r
 }
 
-// FailsForLostImages reports whether the pulls do not hold because of a lost image, whatever the simulation found.
+// FailsForLostImages reports whether pulls would fail because of a lost image, whatever the simulation found.
 func (r Result) FailsForLostImages() bool { return r.Verdict != nil && r.Verdict.OtherPulls != "" }
 
 // lostSummary is [Result.Summary] for a result that fails for lost images.
@@ -55,26 +55,18 @@ func (r Result) lostSummary() (headline, detail string) {
 	if len(workloads) > 0 {
 		who = few(slices.Compact(workloads), 2)
 	}
-	headline = "The pulls do not hold: " + who + " cannot start on a new node, because " + countOf(int64(len(r.LostImages)), "image") + " can no longer be pulled."
+	headline = pullsWouldFail + ": " + who + " cannot start on a new node, because " + countOf(int64(len(r.LostImages)), "image") + " can no longer be pulled."
 	v := r.Verdict
 	others := "The other pulls succeed: the rest of the event " + v.use() + v.spare() + "."
 	switch v.OtherPulls {
 	case DoNotHold:
 		wait, _ := r.timing(v.Run, byLongestWait)
-		others = "The other pulls do not hold either: " + v.shortage() + ". Among those, " + wait + "."
+		others = "Other pods would wait too: " + v.shortage() + ". Among those, " + wait + "."
 	case CannotTell:
 		others = "Of the other pulls, " + v.countedPart() + ", but not everything is counted."
 	}
 	const leftOut = "All figures leave out the pods that cannot start."
 	return headline, strings.Join(slices.Concat([]string{others}, r.downtime(), []string{leftOut}), " ")
-}
-
-// withoutLostImages narrows a headline if the simulation took lost images for ones that can be pulled.
-func (r Result) withoutLostImages(headline string) string {
-	if len(r.LostImages) == 0 {
-		return headline
-	}
-	return strings.Replace(headline, "The pulls hold", "Except for "+countOf(int64(len(r.LostImages)), "lost image")+", the pulls hold", 1)
 }
 
 // restoreFirst puts the lost images before any remedy, because no remedy brings them back.

@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// Plan answers whether the pulls of an event hold, and what to do if they do not.
+// Plan answers whether the pulls of an event succeed, and what to do if they do not.
 type Plan struct {
 	// Scenario is the name of the scenario.
 	Scenario string `json:"scenario"`
@@ -13,10 +13,10 @@ type Plan struct {
 	Version string `json:"version,omitempty"`
 	// Summary is the verdict in sentences. Its wording may change.
 	Summary string `json:"summary"`
-	// Verdict says whether the pulls hold without Pace, and with what margin.
+	// Verdict says whether the pulls succeed without Pace, and with what margin.
 	Verdict *Verdict `json:"verdict"`
 	// Readings compares the low and the high reading of what the input leaves open. It is absent if nothing is open. The other
-	// fields are about the high reading, or about the low one if only that holds.
+	// fields are about the high reading, or about the low one if the pulls succeed only in that.
 	Readings *Readings `json:"readings,omitempty"`
 	// LostImages lists the images in use that can no longer be pulled, according to Pace's controller. It is absent unless the event
 	// adds or replaces nodes. With --replace-nodes, all figures leave out the pods of these images.
@@ -182,16 +182,16 @@ func (p *Plan) completeFirst() {
 	}
 }
 
-// doFirst returns the best remedy, or else other advice if the pulls do not hold or barely hold.
+// doFirst returns the best remedy, or else other advice if pods would wait or the margin is small.
 func (r Result) doFirst() string {
 	remedy := r.schedulable().bestStep()
 	tuning := strings.TrimPrefix(r.advice(), tryNext)
-	switch holds := r.finds(Hold); {
+	switch succeeds := r.finds(Hold); {
 	case r.HasDowntime() && remedy != "":
 		return capitalized(remedy)
-	case holds && len(r.Verdict.Quotas) > 0 && r.Verdict.Quotas[0].isTight():
+	case succeeds && len(r.Verdict.Quotas) > 0 && r.Verdict.Quotas[0].isTight():
 		return "Widen the margin, for example with a pull-through cache. All other pulls in the same window use that quota too."
-	case holds && remedy != "":
+	case succeeds && remedy != "":
 		return "Nothing is required. For shorter waits, " + remedy
 	case remedy != "":
 		return capitalized(remedy)

@@ -81,7 +81,7 @@ func NewReadings(low, high *Verdict) *Readings {
 	return r
 }
 
-// Disagree reports whether the pulls hold in one reading and not in the other. It is false without readings.
+// Disagree reports whether the pulls succeed in one reading and not in the other. It is false without readings.
 func (r *Readings) Disagree() bool {
 	return r != nil && len(r.Guesses) > 0 && r.Low.Result != DoNotHold && r.High.Result == DoNotHold
 }
@@ -115,7 +115,7 @@ func (r *Readings) counts() string {
 // disagreement is the verdict in words if the readings disagree.
 func (r Result) disagreement() (headline string, sentences []string) {
 	both := r.Readings
-	headline = "Cannot tell whether the pulls hold: "
+	headline = "Cannot tell whether the pulls succeed: "
 	if both.Registry != "" {
 		headline += both.counts() + " count against the quota of " + both.Registry + ", which allows " + both.high.Quotas[0].Allowance + "."
 	} else {
@@ -161,7 +161,7 @@ func (r Result) agreement() (sentences []string) {
 	return append(sentences, "The count ranges from "+both.counts()+", and "+both.dependence()+".")
 }
 
-// countSetUpFirst replaces advice for pulls that hold, if the input sets up a remedy that the figures leave out.
+// countSetUpFirst replaces advice for pulls that succeed, if the input sets up a remedy that the figures leave out.
 func (p *Plan) countSetUpFirst() {
 	i := slices.IndexFunc(p.Readings.Guesses, func(g Guess) bool { return g.IsRemedy })
 	if i >= 0 && p.DoFirst != "" {

@@ -39,11 +39,11 @@ func (r Result) recommended() (Policy, bool) {
 	if best, found := r.bestOf(append(r.runsThat(isUnpacedOption), paced...)); found {
 		return best, true
 	}
-	return r.firstThatHolds()
+	return r.firstThatSucceeds()
 }
 
-// firstThatHolds returns a remedy for pulls that do not hold, although they cost pods little time.
-func (r Result) firstThatHolds() (Policy, bool) {
+// firstThatSucceeds returns a remedy for pulls that are throttled or fail, although that costs pods little time.
+func (r Result) firstThatSucceeds() (Policy, bool) {
 	base := r.Baseline()
 	cures := r.runsThat(func(p Policy) bool { return isUnpacedOption(p) && !p.Troubled() && r.bySpeed(p, base) <= 0 })
 	if !base.Troubled() || len(cures) == 0 {

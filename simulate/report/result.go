@@ -21,7 +21,7 @@ type Result struct {
 	Replications int `json:"replications"`
 	// HorizonSeconds is the simulated time at which a run ends, even if some pods are not Ready yet.
 	HorizonSeconds float64 `json:"horizonSeconds,omitempty"`
-	// Verdict says whether the pulls hold without Pace. It has the same fields as [the verdict of `plan`](plan.md), and is
+	// Verdict says whether the pulls succeed without Pace. It has the same fields as [the verdict of `plan`](plan.md), and is
 	// absent if no policy is `unpaced`.
 	Verdict *Verdict `json:"verdict,omitempty"`
 	// Assumptions lists what is not counted, left out or assumed, the weightiest first. Its entries have the same fields as
@@ -395,7 +395,7 @@ type Goal struct {
 	MissedIn int `json:"missedIn,omitempty"`
 }
 
-// Series is one curve of a policy. A value holds until the time of the next one.
+// Series is one curve of a policy. A value applies until the time of the next one.
 type Series struct {
 	// Name says which thing is counted.
 	Name string

@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// An assumption matters if another value could change the verdict. One that can only add pulls does not change "do not hold", and
+// An assumption matters if another value could change the verdict. One that can only add pulls does not change DoNotHold, and
 // the size of an image does not matter while no download comes near the deadline.
 
 // stake says how an assumption could change a verdict.

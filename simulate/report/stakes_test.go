@@ -20,7 +20,7 @@ func TestOnlyAssumptionsThatCouldChangeTheVerdictComeFirst(t *testing.T) {
 		result Result
 		want   string
 	}{
-		"the pulls hold":               {Result{Verdict: &Verdict{}}, "Own NodeSelectors NoDaemonSets"},
+		"the pulls succeed":            {Result{Verdict: &Verdict{}}, "Own NodeSelectors NoDaemonSets"},
 		"in both readings":             {Result{Verdict: &Verdict{}, Readings: &Readings{}}, "Own NoDaemonSets"},
 		"after long downloads":         {Result{Verdict: slow}, "Own NodeSelectors NoDaemonSets ImageSize"},
 		"DaemonSets exceed the quota":  {Result{Verdict: throttled(8)}, "Own NodeSelectors EgressIP"},

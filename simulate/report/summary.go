@@ -6,7 +6,7 @@ import (
 )
 
 // Summary returns the verdict in words: a headline, and a few sentences about waits and margins. Both are empty without a
-// verdict. If services go down although the pulls hold, the headline says that.
+// verdict. If services go down although the pulls succeed, the headline says that.
 func (r Result) Summary() (headline, detail string) {
 	if r.Verdict == nil {
 		return "", ""
@@ -15,8 +15,7 @@ func (r Result) Summary() (headline, detail string) {
 		return r.lostSummary()
 	}
 	headline, sentences := r.verdictInWords()
-	headline = r.withoutLostImages(headline)
-	headline, sentences = r.narrowed(headline, sentences)
+	sentences = r.narrowed(sentences)
 	downtime := r.downtime()
 	if len(downtime) > 0 && r.finds(Hold) {
 		sentences = slices.Concat(downtime[1:], []string{headline}, sentences)
@@ -33,16 +32,16 @@ func (r Result) verdictInWords() (headline string, sentences []string) {
 	wait, _ := r.timing(v.Run, byLongestWait)
 	switch v.Result {
 	case DoNotHold:
-		headline = "The pulls do not hold: " + v.shortage() + "."
+		headline = v.trouble() + ": " + v.shortage() + "."
 		sentences = []string{capitalized(wait) + ".", r.reach(), v.otherQuotas()}
 		if r.MayLackPulls() {
 			sentences = slices.Insert(sentences, 0, mayNeedMore)
 		}
 	case CannotTell:
-		headline = "Cannot tell whether the pulls hold: " + v.countedPart() + ", but not everything is counted."
+		headline = "Cannot tell whether the pulls succeed: " + v.countedPart() + ", but not everything is counted."
 		sentences = []string{v.Margin.roomForDaemonSets()}
 	default:
-		headline = "The pulls hold: the event " + v.use() + v.spare() + "."
+		headline = r.judgedPulls() + " succeed: the event " + v.use() + v.spare() + "."
 		sentences = []string{r.reach(), v.otherQuotas()}
 		if r.longestWait(v.Run) > 0 {
 			sentences = slices.Insert(sentences, 0, capitalized(wait)+".")
@@ -53,14 +52,40 @@ func (r Result) verdictInWords() (headline string, sentences []string) {
 	}
 	switch d, found := r.reversal(r.Baseline()); {
 	case found && v.Result != DoNotHold && !d.Otherwise.Holds():
-		sentences = slices.Insert(sentences, 0, "They do not hold if "+d.Condition+".")
+		sentences = slices.Insert(sentences, 0, "Pods would wait if "+d.Condition+".")
 	case found && v.Result == DoNotHold && d.Otherwise.Holds() && !r.isIncomplete():
-		sentences = slices.Insert(sentences, 0, "They hold if "+d.Condition+".")
+		sentences = slices.Insert(sentences, 0, "The pulls succeed if "+d.Condition+".")
 	}
 	return headline, nonEmpty(append(r.agreement(), sentences...)...)
 }
 
-// shortage says why the pulls do not hold.
+// judgedPulls is the subject of a good verdict. That covers neither what the user has accepted to be missing, nor lost images,
+// which the simulation took for ones that can be pulled.
+func (r Result) judgedPulls() string {
+	pulls := "the pulls"
+	if r.HasAccepted() {
+		pulls = "the counted pulls"
+	}
+	if len(r.LostImages) > 0 {
+		return "Except for " + countOf(int64(len(r.LostImages)), "lost image") + ", " + pulls
+	}
+	return capitalized(pulls)
+}
+
+// The first words of a bad verdict. Waiting ends throttling and outages, but somebody has to fix a missing or denied image.
+const (
+	podsWouldWait  = "Pods would wait"
+	pullsWouldFail = "Pulls would fail"
+)
+
+func (v *Verdict) trouble() string {
+	if len(v.Run.FailedImages) > 0 {
+		return pullsWouldFail
+	}
+	return podsWouldWait
+}
+
+// shortage says why pods would wait, or pulls would fail.
 func (v *Verdict) shortage() string {
 	var reasons []string
 	if len(v.Quotas) > 0 && v.Quotas[0].isExceeded() {
@@ -85,7 +110,7 @@ func (v *Verdict) shortage() string {
 	case v.Run.RegistryFailed():
 		reasons = append(reasons, "pods wait for "+causes[ForRegistry])
 	case len(v.Run.FailedImages) == 0:
-		return "none is throttled, but downloads keep pods waiting for over " + Lasting(progressDeadline)
+		return "no pull is throttled, but downloads keep pods waiting for over " + Lasting(progressDeadline)
 	}
 	return strings.Join(append(reasons, imageFailures(v.Run.FailedImages)...), "; ")
 }
@@ -105,12 +130,8 @@ func (q Quota) demand() string {
 	return text + q.others()
 }
 
-// needed omits the unit if it is the pull, which the headline has just named.
 func needed(n int64, unit string) string {
 	amount := countOf(n, unit)
-	if unit == "pull" {
-		amount = Grouped(n)
-	}
 	if n == 1 {
 		return amount + " is needed"
 	}
@@ -197,21 +218,21 @@ func (v *Verdict) otherQuotas() string {
 func (r Result) reach() string {
 	m := r.Verdict.Margin
 	nodes := countOf(int64(m.Nodes), "node")
-	smaller := "The pulls do not hold with only " + countOf(int64(m.FailsAt), "node") + ", so "
+	smaller := "Pods would wait with only " + countOf(int64(m.FailsAt), "node") + ", so "
 	switch {
 	case m.FailsAt > 0 && m.Nodes == 0:
 		return smaller + "do not rely on this result."
 	case m.FailsAt > 0:
-		return smaller + "rely on them only up to " + nodes + "."
+		return smaller + "rely on the pulls only up to " + nodes + "."
 	case m.Nodes == 0:
 		return ""
 	case m.AtLeast:
-		return "The pulls still hold with " + nodes + ", the most that was tried."
+		return "The pulls still succeed with " + nodes + ", the most that was tried."
 	case r.isIncomplete():
-		return "The counted pulls alone would hold up to " + nodes + "."
+		return "The counted pulls alone would succeed with up to " + nodes + "."
 	case r.Verdict.Result == DoNotHold || m.Beyond == nil:
-		return "The pulls hold up to " + nodes + "."
+		return "The pulls succeed with up to " + nodes + "."
 	}
 	wait, _ := r.timing(*m.Beyond, byLongestWait)
-	return "The pulls hold up to " + nodes + "; with " + Grouped(int64(m.Nodes+1)) + ", " + wait + "."
+	return "The pulls succeed with up to " + nodes + "; with " + Grouped(int64(m.Nodes+1)) + ", " + wait + "."
 }

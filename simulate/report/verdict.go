@@ -6,7 +6,7 @@ import (
 	"slices"
 )
 
-// Verdict says whether the pulls hold in the cluster as it is, without Pace and without a remedy.
+// Verdict says whether the pulls succeed in the cluster as it is, without Pace and without a remedy.
 type Verdict struct {
 	// Result is DoNotHold if a registry throttles or fails a pull, if an image is missing or denied, if downloads keep a pod waiting for 10 minutes, or if
 	// `plan` replaces a node that runs a lost image. Otherwise it is CannotTell if an assumption has the weight NotCounted, and Hold if none has.
@@ -47,13 +47,13 @@ func (v *Verdict) QuotaShare() float64 {
 	return slices.MaxFunc(v.Quotas, func(a, b Quota) int { return cmp.Compare(a.share(), b.share()) }).share()
 }
 
-// Load says how near the pulls are to not holding, which is at 1. It is the share of the tightest quota, or that of the 10
+// Load says how near the verdict is to DoNotHold, which is at 1. It is the share of the tightest quota, or that of the 10
 // minutes for which downloads may keep a pod waiting, whichever is larger.
 func (v *Verdict) Load() float64 {
 	return max(v.QuotaShare(), v.Run.waitForDownloads()/progressDeadline)
 }
 
-// Finding is one of the three answers to the question whether the pulls hold.
+// Finding is one of the three answers to the question whether the pulls succeed.
 type Finding string
 
 // The findings.
@@ -70,17 +70,17 @@ type Margin struct {
 	// Pulls is what remains of the tightest quota, or is negative by what the quota lacks. It is null if the event uses no
 	// rate limit, or the result is CannotTell.
 	Pulls *int64 `json:"pulls"`
-	// Nodes is the size of the cluster up to which the counted pulls hold. Only `plan` searches for it. It is absent if they
-	// hold at no size, if the result is CannotTell, or if they hold only without what --accept names.
+	// Nodes is the size of the cluster up to which the counted pulls succeed. Only `plan` searches for it. It is absent if they
+	// succeed at no size, if the result is CannotTell, or if they succeed only without what --accept names.
 	Nodes int `json:"nodes,omitempty"`
 	// Flag is the flag of `plan` that was varied to find that size: --grow-to, or --nodes for manifests without a scale-up.
 	Flag string `json:"flag,omitempty"`
-	// DaemonSets is the number of further DaemonSets, each with one image from Docker Hub, with which the counted pulls still hold.
+	// DaemonSets is the number of further DaemonSets, each with one image from Docker Hub, with which the counted pulls still succeed.
 	// Only `plan` searches for it, for manifests whose result is CannotTell.
 	DaemonSets *int `json:"daemonSets,omitempty"`
-	// AtLeast is true if the search ended at that size or number, and the pulls may hold with more too.
+	// AtLeast is true if the search ended at that size or number, and the pulls may succeed with more too.
 	AtLeast bool `json:"atLeast,omitempty"`
-	// FailsAt is a size below the one that was asked about, at which the pulls do not hold although they hold at that one. Nodes
+	// FailsAt is a size below the one that was asked about, at which pods would wait although the pulls succeed at that one. Nodes
 	// is then smaller still.
 	FailsAt int `json:"failsAt,omitempty"`
 	// Beyond is the run with one more node, or nil.
@@ -129,7 +129,7 @@ func (p Policy) Troubled() bool {
 // progressDeadline is the number of seconds after which Kubernetes reports a Deployment as failed, by default.
 const progressDeadline = 600
 
-// Holds reports whether the pulls of a run hold. The time before a pod exists does not count: a DaemonSet that rolls out on
+// Holds reports whether the pulls of a run succeed. The time before a pod exists does not count: a DaemonSet that rolls out on
 // 200 nodes, one at a time, takes an hour although each pull takes seconds.
 func (p Policy) Holds() bool { return p.waitForDownloads() < progressDeadline && !p.Troubled() }
 

@@ -11,7 +11,7 @@ type Assumption struct {
 	// do not change.
 	Code string `json:"code"`
 	// Weight says how far the result may be off. NotCounted means that workloads or images are missing, so the result cannot
-	// show that the pulls hold. LeftOut means that a setting is not simulated. Assumed means that a value is a guess.
+	// show that the pulls succeed. LeftOut means that a setting is not simulated. Assumed means that a value is a guess.
 	Weight Weight `json:"weight" want:"NotCounted, LeftOut, Assumed"`
 	// Message is a complete sentence for the reader of the result. It makes sense without the list of objects.
 	Message string `json:"message"`

@@ -219,7 +219,7 @@ func wantSeen(t *testing.T, s shownPage, name string) {
 	if diff := cmp.Diff([]string{"no change", "policy " + name, "Pace"}, s.Policies); diff != "" {
 		t.Errorf("policies (-want +seen)\n%s", diff)
 	}
-	if want := "The pulls do not hold: 300 are needed, and " + name + " allows 100 an hour."; s.Headline != want || s.OpenPlots != 2 {
+	if want := "Pods would wait: 300 pulls are needed, and " + name + " allows 100 an hour."; s.Headline != want || s.OpenPlots != 2 {
 		t.Errorf("the headline is %q, and %d pictures are open; want %q and 2", s.Headline, s.OpenPlots, want)
 	}
 	if len(s.Answer) != 1 || !strings.Contains(s.Answer[0], "The longest wait of a pod is 2 hours") || len(s.Bars) != 3 {

@@ -74,7 +74,7 @@ func High(source *importer.Source, plan capture.Plan) (high *Reading, hasLow boo
 
 // Compare judges both readings. It returns the one to show:
 //
-//   - If the pulls hold in both or in neither, that is the high one, so that the margin and the remedies suffice in either case.
+//   - If the pulls succeed in both or in neither, that is the high one, so that the margin and the remedies suffice in either case.
 //   - Otherwise it is the low one, in which the rest is not counted. Its verdict is then CannotTell, also once it is saved.
 func Compare(ctx context.Context, source *importer.Source, plan capture.Plan) (shown *Reading, both *report.Readings, err error) {
 	shown, both, err = compare(ctx, source, plan)
@@ -103,7 +103,7 @@ func compare(ctx context.Context, source *importer.Source, plan capture.Plan) (s
 	}
 	low := slices.MinFunc(lows, byCost)
 	worst := slices.MaxFunc(lows, byCost)
-	// Alternatives are only inferred from the files, so the pulls hold only if they do with all together. If even the cheapest
+	// Alternatives are only inferred from the files, so the pulls succeed only if they do with all together. If even the cheapest
 	// fails, that sum would only overstate the count.
 	largest := cmp.Or(source.Together, source)
 	if low.fails() {

@@ -5,8 +5,10 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
+	"errors"
 	"fmt"
 	"maps"
+	"net/url"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -54,7 +56,7 @@ func (o *Importer) AddFlags(cmd *cobra.Command) {
 	flags.IntVar(&o.Plan.GrowTo, "grow-to", 0, "grow to this number of nodes, and scale the workloads with them")
 	flags.Float64Var(&o.Plan.GrowBy, "grow-by", 0, "multiply the nodes by this factor, and scale the workloads with them")
 	flags.BoolVar(&o.Plan.ReplaceNodes, "replace-nodes", false, "replace all nodes within an hour")
-	flags.BoolVar(&o.Plan.RollOut, "roll-out", false, "roll out a new image of every workload")
+	flags.BoolVar(&o.Plan.RollOut, "roll-out", false, "give every workload a new image, except Jobs and bare pods; --assume RenewedContainers=low renews only main containers, and =high renews all")
 	flags.StringSliceVar(&o.Plan.Outages, "outage", nil, "host of a registry that is down for the first hour; may be repeated")
 	flags.StringSliceVar(&o.Plan.Mirrors, "mirror", nil, "host of a registry for which you have a pull-through cache, such as docker.io; may be repeated")
 	flags.StringVar((*string)(&o.Plan.Login), "login", "", "pods pull from Docker Hub with credentials; write --login=paid for a plan without a rate limit")
@@ -121,12 +123,11 @@ func (o *Importer) NoteIdleSettlements(d *draft.Scenario) {
 	}
 }
 
-// AssumeAnEvent lets the cluster double, unless a flag starts pods.
+// AssumeAnEvent lets the cluster double, unless a flag starts pods. [Importer.Read] says so, once there is a cluster to double.
 func (o *Importer) AssumeAnEvent() {
 	if !o.Plan.HasEvent() {
 		o.Plan.GrowBy = 2
 		o.Plan.Guessed = true
-		o.Session.Notef("assuming that the cluster doubles; for another event, use --grow-to, --grow-by, --replace-nodes or --roll-out")
 	}
 }
 
@@ -160,6 +161,24 @@ type Source struct {
 
 // Read reads the manifests, or the cluster if the flags name none.
 func (o *Importer) Read(ctx context.Context) (*Source, error) {
+	source, err := o.read(ctx)
+	switch {
+	case err == nil && o.Plan.Guessed:
+		o.Session.Notef("assuming that the cluster doubles; for another event, use --grow-to, --grow-by, --replace-nodes or --roll-out")
+	case !o.Manifests.Given() && isUnreachable(err):
+		// The error is not wrapped, because it would be explained again, with the advice inside its parentheses.
+		return nil, fmt.Errorf("%v\nwith -f, no cluster is needed: name your manifests with -f PATH --nodes N", o.Session.ExplainError(err))
+	}
+	return source, err
+}
+
+// isUnreachable reports whether an error says that no cluster is configured, or that it does not answer.
+func isUnreachable(err error) bool {
+	_, failedRequest := errors.AsType[*url.Error](err)
+	return errors.Is(err, cluster.ErrNoKubeconfig) || errors.Is(err, context.DeadlineExceeded) || failedRequest && !errors.Is(err, context.Canceled)
+}
+
+func (o *Importer) read(ctx context.Context) (*Source, error) {
 	names := capture.Plain()
 	if o.anonymize {
 		names = capture.Anonymous([]byte(rand.Text()))

@@ -1,4 +1,4 @@
-// Package margin finds the number of nodes, or of further DaemonSets, up to which the pulls hold.
+// Package margin finds the number of nodes, or of further DaemonSets, up to which the pulls succeed.
 package margin
 
 import (
@@ -25,7 +25,7 @@ const (
 // importCost is how many simulated events take as long as the import of one workload.
 const importCost = 500
 
-// Search finds the number of nodes up to which the pulls hold. It imports and simulates each size as `plan` would if
+// Search finds the number of nodes up to which the pulls succeed. It imports and simulates each size as `plan` would if
 // the user gave that size in the flag.
 type Search struct {
 	flag string

@@ -11,7 +11,7 @@ import (
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
-// Each new node needs one pull, so the pulls hold up to 101 nodes. The effort lasts for the first size that is tried.
+// Each new node needs one pull, so the pulls succeed up to 101 nodes. The effort lasts for the first size that is tried.
 // That is above the asked size only if there is none below.
 func TestMarginSearchEndsWhenItsEffortIsSpent(t *testing.T) {
 	t.Parallel()
@@ -88,8 +88,8 @@ func TestASmallerSizeThatFailsLowersTheMargin(t *testing.T) {
 		nodes, failsAt int
 		says           string
 	}{
-		"just below": {func(int) int64 { return 6 }, []int{149}, 148, 149, "do not hold with only 149 nodes, so rely on them only up to 148 nodes"},
-		"all below":  {func(size int) int64 { return int64(250 - size) }, nil, 0, 15, "do not hold with only 15 nodes, so do not rely"},
+		"just below": {func(int) int64 { return 6 }, []int{149}, 148, 149, "Pods would wait with only 149 nodes, so rely on the pulls only up to 148 nodes"},
+		"all below":  {func(size int) int64 { return int64(250 - size) }, nil, 0, 15, "Pods would wait with only 15 nodes, so do not rely"},
 	} {
 		at := tabled(tc.needed, false, tc.failing...)
 		v, _ := at(150)

@@ -5,7 +5,7 @@ import "github.com/pullpace/pace/simulate/report"
 // verdicts gives the verdict at a size.
 type verdicts func(size int) (*report.Verdict, error)
 
-// The loads at which the pulls are near to not holding, and far from it.
+// The loads at which the verdict is near to DoNotHold, and far from it.
 const (
 	nearLoad = 0.9
 	farLoad  = 0.5
@@ -14,7 +14,7 @@ const (
 // isChancy reports whether other seeds, and so the next sizes, may well have another verdict.
 func isChancy(v *report.Verdict) bool { return v.Varies && v.Load() > nearLoad }
 
-// holdsUpTo returns a size from low to high up to which the pulls hold. It takes for granted that low holds.
+// holdsUpTo returns a size from low to high up to which the pulls succeed. It takes for granted that low holds.
 func holdsUpTo(low, high int, at verdicts) (int, error) {
 	last, err := lastThatHolds(low, high, func(size int) (bool, error) {
 		v, err := at(size)
@@ -51,7 +51,7 @@ func lastThatHolds(low, high int, holds func(int) (bool, error)) (int, error) {
 }
 
 // belowChance lowers a size that holds, but not below low, until the sizes before it hold too. Where pods land is partly chance:
-// 50, 51 and 52 nodes may need 99, 101 and 100 pulls. With a quota of 100, the pulls hold up to 50. So it tries every size
+// 50, 51 and 52 nodes may need 99, 101 and 100 pulls. With a quota of 100, the pulls succeed up to 50. So it tries every size
 // downwards, until a few in a row do not owe their verdict to chance.
 func belowChance(low, last int, at verdicts) (int, error) {
 	const few = 6

@@ -19,7 +19,7 @@ func TestLongSimulationGivesItsVerdictOnce(t *testing.T) {
 	p.Keep(report.Result{Verdict: &report.Verdict{Result: report.DoNotHold}})
 	p.tell()
 	p.tell()
-	if said := notes.String(); strings.Count(said, "The pulls do not hold") != 1 || !strings.Contains(said, "Ctrl-C") {
+	if said := notes.String(); strings.Count(said, "Pods would wait") != 1 || !strings.Contains(said, "Ctrl-C") {
 		t.Errorf("the notes are %q", said)
 	}
 }

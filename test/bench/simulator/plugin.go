@@ -17,7 +17,7 @@ import (
 	"github.com/pullpace/pace/test/ground"
 )
 
-// exitDoNotHold is the exit code of `plan` for pulls that do not hold.
+// exitDoNotHold is the exit code of `plan` if pods would wait.
 const exitDoNotHold = 3
 
 // plugin is the file of a built kubectl-pace.
