@@ -35,7 +35,7 @@ func newPlan(s *cli.Session) *cobra.Command {
 	o := &planOptions{Importer: importer.New(s)}
 	cmd := &cobra.Command{
 		Use:   "plan [-f PATH --nodes N] [--grow-to N]",
-		Short: "Predict from manifests whether the pulls of a future event succeed; needs no Pace",
+		Short: "Predict whether the pulls of a future event succeed, from manifests or a cluster",
 		Long: "Simulate a scale-up, a node replacement or a rollout without Pace, and say whether the pulls succeed.\n" +
 			"They do if no registry throttles or fails a pull, and no pod waits 10 minutes for downloads. The\n" +
 			"answer has the margin, what to do first, the causes, the remedies and the assumptions.\n\n" +

@@ -167,7 +167,7 @@ func (o *Importer) Read(ctx context.Context) (*Source, error) {
 		o.Session.Notef("assuming that the cluster doubles; for another event, use --grow-to, --grow-by, --replace-nodes or --roll-out")
 	case !o.Manifests.Given() && isUnreachable(err):
 		// The error is not wrapped, because it would be explained again, with the advice inside its parentheses.
-		return nil, fmt.Errorf("%v\nwith -f, no cluster is needed: name your manifests with -f PATH --nodes N", o.Session.ExplainError(err))
+		return nil, fmt.Errorf("%v. With -f, no cluster is needed: name your manifests with -f PATH --nodes N", o.Session.ExplainError(err))
 	}
 	return source, err
 }
