@@ -742,7 +742,7 @@ spec:
                         hours.
                       properties:
                         end:
-                          description: End is when the most recent hour ended.
+                          description: End is when the current hour ends.
                           format: date-time
                           type: string
                         others:
@@ -917,7 +917,7 @@ spec:
                         last:
                           description: |-
                             Last is when Pace last saw the registry throttle, fail or slow down. The measured limit expires
-                            seven days after this time, or after 15 minutes if slowness is only suspected.
+                            seven days after this time. It expires after 15 minutes if slowness is only suspected, and after 10 if the strain is Recovering.
                           format: date-time
                           type: string
                         maxInFlight:
@@ -1337,9 +1337,8 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               crowded:
-                description: |-
-                  Crowded lists the workloads that Pace concentrated on fewer nodes because the registry was close
-                  to its rate limit.
+                description: Crowded lists the workloads that Pace concentrated on
+                  fewer nodes to save a wait for pulls.
                 properties:
                   workloads:
                     description: Workloads is the number of workloads that Pace concentrated

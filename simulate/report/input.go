@@ -7,7 +7,7 @@ import "slices"
 type Input struct {
 	// Counted lists what the simulation has.
 	Counted []InputEntry `json:"counted"`
-	// NoPull lists what is known to cause no pull, and what the user has accepted or not chosen.
+	// NoPull lists what is known to cause no pull, what the user has not chosen, and what is accepted and not partly counted.
 	NoPull []InputEntry `json:"noPull"`
 	// NotCounted lists all the rest, including objects of which only a part is counted. The pulls succeed only if it is empty.
 	NotCounted []InputEntry `json:"notCounted"`

@@ -23,8 +23,7 @@ type PullBudgetStatus struct {
 	Holds *HoldsStatus `json:"holds,omitempty"`
 	// AtRisk lists the workloads whose pods would have to wait for quota if one node were lost.
 	AtRisk *AtRiskStatus `json:"atRisk,omitempty"`
-	// Crowded lists the workloads that Pace concentrated on fewer nodes because the registry was close
-	// to its rate limit.
+	// Crowded lists the workloads that Pace concentrated on fewer nodes to save a wait for pulls.
 	Crowded *CrowdedStatus `json:"crowded,omitempty"`
 	// NotEvicted lists the workloads whose waiting pods Pace does not replace, and why.
 	NotEvicted *NotEvictedStatus `json:"notEvicted,omitempty"`
@@ -381,7 +380,7 @@ type UseStatus struct {
 // DayStatus breaks down the quota usage of the last 24 hours. Its lists have one value per hour,
 // starting with the most recent.
 type DayStatus struct {
-	// End is when the most recent hour ended.
+	// End is when the current hour ends.
 	End metav1.Time `json:"end"`
 	// Others is the quota that clients outside this cluster used in each hour.
 	// +kubebuilder:validation:MaxItems=24
@@ -492,7 +491,7 @@ type LearnedLimit struct {
 	// Since is when Pace first saw the registry throttle, fail or slow down (see strain).
 	Since metav1.Time `json:"since"`
 	// Last is when Pace last saw the registry throttle, fail or slow down. The measured limit expires
-	// seven days after this time, or after 15 minutes if slowness is only suspected.
+	// seven days after this time. It expires after 15 minutes if slowness is only suspected, and after 10 if the strain is Recovering.
 	Last metav1.Time `json:"last"`
 	// FailedPulls is the number of pulls that have failed on their first attempt since the registry
 	// first showed strain.
