@@ -20,4 +20,4 @@ spec:
     spec:
       containers:
       - name: db
-        image: registry.k8s.io/pause:3.1
+        image: registry.k8s.io/pause:3.3

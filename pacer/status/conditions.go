@@ -200,7 +200,7 @@ func meanwhile(a v1alpha1.AccountStatus, budget *v1alpha1.PullBudget) string {
 func explainLost(a v1alpha1.AccountStatus, budget *v1alpha1.PullBudget) string {
 	why, then := wording.Grade(quota.Grade(a.Grade)), meanwhile(a, budget)
 	if quota.Grade(a.Grade) == quota.GradeStale {
-		why += "; check that the controller can reach it"
+		why += "; check that the controller can reach it, and trusts its CA (install --ca-bundle)"
 		if strings.Contains(a.Account, "@") {
 			then += "; its egress group is probed by the pacer-probe pods, so check those in " + v1alpha1.Namespace
 		}

@@ -28,7 +28,7 @@ func TestReadingConditionSaysWhatFollows(t *testing.T) {
 		"no limit":       {plain, v1alpha1.AccountStatus{Grade: "Never", Unlimited: true}, "True", "NoLimit", []string{"reports no rate limit, so nothing is held"}},
 		"lost":           {plain, v1alpha1.AccountStatus{Grade: "Lost"}, "False", core.ReadingLost, []string{"no longer reports", "Pace counts pulls"}},
 		"lost for long":  {plain, v1alpha1.AccountStatus{Grade: "Lost", Opened: true}, "False", core.ReadingLost, []string{"no longer reports", "pods start one by one"}},
-		"stale":          {plain, v1alpha1.AccountStatus{Grade: "Stale"}, "False", core.ReadingLost, []string{"does not respond", "Pace counts pulls"}},
+		"stale":          {plain, v1alpha1.AccountStatus{Grade: "Stale"}, "False", core.ReadingLost, []string{"does not respond", "--ca-bundle", "Pace counts pulls"}},
 		"stale for long": {plain, v1alpha1.AccountStatus{Grade: "Stale", Opened: true}, "False", core.ReadingLost, []string{"does not respond", "pods start one by one"}},
 		"the login is refused": {login, v1alpha1.AccountStatus{Grade: "Mismatch", Doubt: "Source", Source: "203.0.113.42", Unlimited: true}, "False", core.IdentityMismatch,
 			[]string{"treats Pace as anonymous (203.0.113.42)", "nothing is held"}},

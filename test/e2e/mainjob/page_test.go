@@ -4,9 +4,12 @@ package mainjob
 
 import (
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
+
+	"k8s.io/apimachinery/pkg/util/sets"
 )
 
 func TestEachPathEndsWithHowToUndoIt(t *testing.T) {
@@ -50,5 +53,25 @@ func TestOnlyTheOutputOfThePageIsAccepted(t *testing.T) {
 	}
 	if _, err := pageSteps("```console\nkubectl get pods\n```"); err == nil {
 		t.Error("a command without a prompt is left out without an error")
+	}
+}
+
+// A node keeps the images of one guide. If the guide to pacing used those again, no pod would wait for a pull.
+func TestTheGuidesShareNoImage(t *testing.T) {
+	t.Parallel()
+	imagesOf := func(files ...string) sets.Set[string] {
+		images := sets.New[string]()
+		for _, file := range files {
+			text, err := os.ReadFile("../../../" + file)
+			if err != nil {
+				t.Fatal(err)
+			}
+			images.Insert(regexp.MustCompile(`pause:[0-9.]+`).FindAllString(string(text), -1)...)
+		}
+		return images
+	}
+	pacing := imagesOf(pacingPage)
+	if shared := pacing.Intersection(imagesOf(pullFirstPage, "docs/samples/pull-first.yaml")); len(pacing) == 0 || len(shared) > 0 {
+		t.Errorf("%s pulls %v, and shares %v", pacingPage, sets.List(pacing), sets.List(shared))
 	}
 }
