@@ -13,6 +13,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -44,7 +45,7 @@ func TestEarlierNamesWork(t *testing.T) {
 			t.Errorf("Programs written against an earlier version import %s, which is gone. Bring it back: it may forward to other packages.", folder)
 			return nil
 		}
-		if broken := compare(t, current, pkg.Path(), earlier, declarations(t, pkg)); len(broken) > 0 {
+		if broken := compare(t, current, pkg.Path(), withMovedTypes(earlier), declarations(t, pkg)); len(broken) > 0 {
 			t.Errorf("Programs written against an earlier version use these names of %s. Keep them as they were, as an alias or a forward if they moved, and give what is new a new name:\n%s",
 				folder, strings.Join(broken, "\n"))
 		}
@@ -113,6 +114,18 @@ type afterMoves struct{ current types.Importer }
 
 func (m afterMoves) Import(path string) (*types.Package, error) {
 	return m.current.Import(strings.Replace(path, module+"pacer/kube/internal/", module+"internal/kube/internal/", 1))
+}
+
+// withMovedTypes gives internal types the names that they have now. Programs know them only by their aliases in pacer/kube, whose
+// fields and methods are still compared.
+func withMovedTypes(declarations []byte) []byte {
+	moved := regexp.MustCompile(`\btracking\.(FailingReplacement|MarkChange|ProbeRequest|ProbeResult|ProbedImage|WaitingReplacement)\b`)
+	text := moved.ReplaceAllString(string(declarations), "deletions.$1")
+	text = strings.ReplaceAll(text, "tracking.Deletions", "deletions.Result")
+	if text == string(declarations) {
+		return declarations
+	}
+	return []byte(strings.Replace(text, "import (\n", "import (\n\""+module+"internal/kube/deletions\"\n", 1))
 }
 
 // compare returns what a program written against the earlier declarations of a package no longer finds now.
