@@ -66,6 +66,8 @@ func (a *account) estimate() *Estimate {
 
 func (a *account) wait() time.Duration { return a.estimate().Wait(Demand{Units: 8, Pulls: 8}) }
 
+// With a known limit, the wait is the time until the quota covers the pulls. After a failure, it is four times as long as pulls have failed
+// so far, from 3 minutes to an hour.
 func TestStateAndWait(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {
