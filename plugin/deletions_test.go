@@ -174,6 +174,8 @@ func TestAFailingDeletionHasTheErrorAndNoDeadline(t *testing.T) {
 			h.expect(h.run(strings.Fields(command)...), ExitOK, "node-1 cannot pull docker.io/acme/db:typo (NotFound)", "db:typo: not found", "no deadline", "kubectl rollout undo sts/db -n shop")
 			h.lacks("15:10", "is down")
 		}
+		h.expect(h.run("explain", "sts/db"), ExitOK, "docker.io/acme/db:typo  1 pre-pull pod")
+		h.lacks(", container ")
 		h.expect(h.run("explain", "db-0-pull"), ExitOK, "only pulls the images for the replacement of pod/db-0")
 	}
 }

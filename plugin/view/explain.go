@@ -89,7 +89,7 @@ func ExplanationPage(w io.Writer, e Explanation, st Style) error {
 			when(known, ", starting "+st.starts(g.Reason, g.Expected)), when(g.Message != e.Message && g.Message != "", ": "+g.Message))
 	}
 	for _, f := range e.Failing {
-		p.failing(f, e.HeldDeletion == nil)
+		p.failing(f, e.HeldDeletion)
 	}
 	p.accounts(e.Accounts)
 	for _, a := range e.Accounts {
@@ -134,13 +134,17 @@ func (p *page) deadline(e Explanation) {
 // waitsForPulls reports whether the object waits for other pulls to finish, and not for quota.
 func (e Explanation) waitsForPulls() bool { return e.Reason == string(core.RegistryBusy) }
 
-// failing adds a failing pull. Its effect is left out if the page has said what Pace does.
-func (p *page) failing(f FailingPull, withEffect bool) {
+// failing adds a failing pull. With a held deletion, its effect is left out, because the page has said what Pace does.
+func (p *page) failing(f FailingPull, held *HeldDeletion) {
 	class := f.Class + when(f.Kind != "", " ("+f.Kind+")")
-	p.field("failing", "%s  %s  %s, container %s", painted{class, bad}, dash(f.Image), Noun(f.Pods, "pod"), f.Container)
+	pods := Noun(f.Pods, "pod") + ", container " + f.Container
+	if held != nil && held.Failure != nil && held.Failure.Container == f.Container {
+		pods = Noun(f.Pods, "pre-pull pod") // the names of its containers, such as image-0, are not those of the workload
+	}
+	p.field("failing", "%s  %s  %s", painted{class, bad}, dash(f.Image), pods)
 	p.field("cause", "%s", f.Text)
 	p.optional("", when(f.Also != "", "Another attempt, with other credentials or through a mirror, failed with "+f.Also+"."))
-	p.optional("effect", when(withEffect, f.effect()))
+	p.optional("effect", when(held == nil, f.effect()))
 	p.optional("kubelet", f.Words)
 	p.field("fix", "%s", f.Remedy)
 }

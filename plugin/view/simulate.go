@@ -129,24 +129,6 @@ func (s Simulation) onlyWide() string {
 	return "more figures, and every goal" + when(hasClusters, ", cluster") + when(hasSteps, ", Rollout step") + " and workload"
 }
 
-// goalsBesideVerdict says why goals are met although the verdict is bad. Otherwise it is empty.
-func (s Simulation) goalsBesideVerdict() string {
-	if s.Verdict == nil || s.Verdict.Result != report.DoNotHold || s.Missed() == len(s.Goals) {
-		return ""
-	}
-	const verdict = "The first sentence is about the cluster without Pace. "
-	isWithoutPace := func(g report.Goal) bool {
-		return !slices.ContainsFunc(s.Policies, func(run report.Policy) bool { return run.Name == g.Policy && run.Paced })
-	}
-	switch {
-	case slices.ContainsFunc(s.Goals, isWithoutPace):
-		return verdict + "Each goal is judged for the run that it names."
-	case len(s.Goals) == 1:
-		return verdict + "The goal is judged for the run with Pace."
-	}
-	return verdict + "The goals are judged with Pace."
-}
-
 // assumptions lists those that neither the verdict nor the table of remedies has shown.
 func (s Simulation) assumptions(p *page, compared bool) {
 	hasOptions := slices.ContainsFunc(s.Policies, func(run report.Policy) bool { return run.Option != "" })
@@ -170,7 +152,7 @@ func (s Simulation) goals(p *page) {
 		p.field(name, "%s  %s  %s", g.Policy, g.Sentence(), painted{g.Outcome(s.Replications), goodIf(g.Met, bad)})
 		name = ""
 	}
-	p.optional("note", s.goalsBesideVerdict())
+	p.optional("note", s.GoalsBesideVerdict())
 	p.optional("note", shown.GoalNote())
 }
 

@@ -149,6 +149,18 @@ func TestPageSaysEverything(t *testing.T) {
 	}
 }
 
+func TestPageSaysWhyAGoalIsMetAlthoughPodsWouldWait(t *testing.T) {
+	t.Parallel()
+	r := sample()
+	r.Goals = slices.DeleteFunc(r.Goals, func(g Goal) bool { return !g.Met })
+	open, _, _ := strings.Cut(drawn(t, r), "\n<details>")
+	for _, want := range []string{"Pods would wait", "The goal is met", "The first sentence is about the cluster without Pace."} {
+		if !strings.Contains(open, want) {
+			t.Errorf("the page does not say %q", want)
+		}
+	}
+}
+
 func TestPageBeginsWithTheAnswerAndFoldsTheRestAway(t *testing.T) {
 	t.Parallel()
 	open, _, _ := strings.Cut(drawn(t, sample()), "\n<details>")

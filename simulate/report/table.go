@@ -89,6 +89,24 @@ func (w Workload) availability() string {
 	return fmt.Sprintf("%d%% (%s of %s)", 100*w.LowestReadyPods/w.LowestReadyOf, Grouped(w.LowestReadyPods), Grouped(w.LowestReadyOf))
 }
 
+// GoalsBesideVerdict says why goals are met although the verdict is bad. Otherwise it is empty.
+func (r Result) GoalsBesideVerdict() string {
+	if r.Verdict == nil || r.Verdict.Result != DoNotHold || r.Missed() == len(r.Goals) {
+		return ""
+	}
+	const verdict = "The first sentence is about the cluster without Pace. "
+	isWithoutPace := func(g Goal) bool {
+		return !slices.ContainsFunc(r.Policies, func(run Policy) bool { return run.Name == g.Policy && run.Paced })
+	}
+	switch {
+	case slices.ContainsFunc(r.Goals, isWithoutPace):
+		return verdict + "Each goal is judged for the run that it names."
+	case len(r.Goals) == 1:
+		return verdict + "The goal is judged for the run with Pace."
+	}
+	return verdict + "The goals are judged with Pace."
+}
+
 // GoalNote explains why a goal shows more 429s than the table has refused pulls. It is empty if no goal does.
 func (r Result) GoalNote() string {
 	if !slices.ContainsFunc(r.Goals, func(g Goal) bool { return g.Metric == "throttled" && g.Actual != nil && *g.Actual > 0 }) {
