@@ -160,7 +160,7 @@ func (w *Workload) check(d *decoder, path string) {
 		}
 	}
 	w.checkNodeSelector(d, path+".nodeSelector")
-	if w.Kind != DaemonSet && w.RunsAtStart() && !d.broken[path] {
+	if w.Kind != DaemonSet && w.RunsAtStart() && !d.broken[path] && d.knowsCapacity() {
 		d.running[w.Cluster] += w.Replicas
 		room := d.roomFor(&Workload{Cluster: w.Cluster})
 		d.require(d.running[w.Cluster] <= room, path+".replicas", "makes %d pods that run at the start, but the nodes have capacity for %d: "+
@@ -209,6 +209,17 @@ func (d *decoder) roomFor(w *Workload) int {
 		}
 	}
 	return room
+}
+
+// knowsCapacity is false if a figure that roomFor needs has an error. A shortage would only be a consequence of that error.
+func (d *decoder) knowsCapacity() bool {
+	for i := range d.NodePools {
+		pool := itemPath("spec.nodePools", i)
+		if d.isWrong(pool+".nodes") || d.isWrong(pool+".podsPerNode") {
+			return false
+		}
+	}
+	return !d.isWrong("spec.nodePools")
 }
 
 // check applies the rules of the API to the policy and the budgets. A budget without a host gets that of its registry.
