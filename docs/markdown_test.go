@@ -7,11 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/yuin/goldmark"
-	"github.com/yuin/goldmark/ast"
-	"github.com/yuin/goldmark/extension"
-	"github.com/yuin/goldmark/parser"
-	"github.com/yuin/goldmark/text"
+	"github.com/yuin/goldmark/v2/ast"
+	"github.com/yuin/goldmark/v2/extension"
+	"github.com/yuin/goldmark/v2/parser"
 )
 
 // document holds the parts of a Markdown file that the tests check.
@@ -51,25 +49,25 @@ func documents(t *testing.T) map[string]document {
 }
 
 func parseMarkdown(source []byte) document {
-	markdown := goldmark.New(goldmark.WithExtensions(extension.GFM), goldmark.WithParserOptions(parser.WithAutoHeadingID()))
+	markdown := parser.New(parser.WithExtensions(extension.GFMParser), parser.WithAutoHeadingID())
 	d := document{source: string(source)}
 	// Walk fails only if the function does.
-	_ = ast.Walk(markdown.Parser().Parse(text.NewReader(source)), func(node ast.Node, entering bool) (ast.WalkStatus, error) {
+	_ = ast.Walk(markdown.Parse(source), func(node ast.Node, entering bool) (ast.WalkStatus, error) {
 		if !entering {
 			return ast.WalkContinue, nil
 		}
 		switch node := node.(type) {
 		case *ast.Heading:
-			id, _ := node.AttributeString("id") // WithAutoHeadingID gives every heading one
-			d.anchors = append(d.anchors, string(id.([]byte)))
+			id, _ := node.Attribute("id") // WithAutoHeadingID gives every heading one
+			d.anchors = append(d.anchors, id.Value(source))
 		case *ast.Link:
-			d.links = append(d.links, string(node.Destination))
+			d.links = append(d.links, node.Destination.Value(source))
 		case *ast.Image:
-			d.links = append(d.links, string(node.Destination))
+			d.links = append(d.links, node.Destination.Value(source))
 		case *ast.CodeSpan:
 			d.code = append(d.code, spanText(node, source))
-		case *ast.CodeBlock, *ast.FencedCodeBlock:
-			d.code = append(d.code, commandLines(string(node.Lines().Value(source)))...)
+		case *ast.CodeBlock:
+			d.code = append(d.code, commandLines(node.Value.Str(source))...)
 		}
 		return ast.WalkContinue, nil
 	})
@@ -78,11 +76,7 @@ func parseMarkdown(source []byte) document {
 
 // spanText returns a code span on one line, even if the paragraph wraps inside it.
 func spanText(span *ast.CodeSpan, source []byte) string {
-	var words []string
-	for child := span.FirstChild(); child != nil; child = child.NextSibling() {
-		words = append(words, strings.Fields(string(child.(*ast.Text).Value(source)))...)
-	}
-	return strings.Join(words, " ")
+	return strings.Join(strings.Fields(span.Value.Value(source)), " ")
 }
 
 // commandLines splits a code block into lines. In a block with "$ " prompts, the other lines are output and are left out.

@@ -121,7 +121,7 @@ type Tree struct {
 func Find(ctx context.Context) (Tree, error) {
 	out, err := exec.CommandContext(ctx, "go", "env", "GOMOD").Output()
 	if errors.Is(err, exec.ErrNotFound) {
-		return Tree{}, errors.New("the go command is not in PATH; install Go 1.26 or newer")
+		return Tree{}, errors.New("the go command is not in PATH; install Go 1.27 or newer")
 	}
 	if err != nil {
 		return Tree{}, fmt.Errorf("asking go for the module's folder: %w", err)

@@ -16,11 +16,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/yuin/goldmark"
-	"github.com/yuin/goldmark/ast"
-	"github.com/yuin/goldmark/extension"
-	"github.com/yuin/goldmark/parser"
-	"github.com/yuin/goldmark/text"
+	"github.com/yuin/goldmark/v2/ast"
+	"github.com/yuin/goldmark/v2/extension"
+	"github.com/yuin/goldmark/v2/parser"
+	"github.com/yuin/goldmark/v2/renderer/html"
+	"github.com/yuin/goldmark/v2/text"
 )
 
 // source is where links to all other files lead.
@@ -125,8 +125,7 @@ func render(files fs.FS, name string, names []string) (page, error) {
 	if err != nil {
 		return page{}, err
 	}
-	md := goldmark.New(goldmark.WithExtensions(extension.GFM), goldmark.WithParserOptions(parser.WithAutoHeadingID()))
-	root := md.Parser().Parse(text.NewReader(markdown))
+	root := parser.New(parser.WithExtensions(extension.GFMParser), parser.WithAutoHeadingID()).Parse(markdown)
 	p := page{Path: pagePath(name), Title: name}
 	_ = ast.Walk(root, func(n ast.Node, entering bool) (ast.WalkStatus, error) { // only the function could fail
 		if !entering {
@@ -135,19 +134,28 @@ func render(files fs.FS, name string, names []string) (page, error) {
 		switch n := n.(type) {
 		case *ast.Heading:
 			if n.Level == 1 && p.Title == name {
-				p.Title = string(n.Lines().Value(markdown))
+				p.Title = headingText(n, markdown)
 			}
 		case *ast.Link:
-			n.Destination = []byte(linkTarget(name, string(n.Destination), names))
+			n.Destination = text.NewSingleLineValue(linkTarget(name, n.Destination.Value(markdown), names), text.IdentityDecoder)
 		case *ast.Image:
-			n.Destination = []byte(strings.TrimPrefix(string(n.Destination), "docs/"))
+			n.Destination = text.NewSingleLineValue(strings.TrimPrefix(n.Destination.Value(markdown), "docs/"), text.IdentityDecoder)
 		}
 		return ast.WalkContinue, nil
 	})
 	var out bytes.Buffer
-	err = md.Renderer().Render(&out, markdown, root)
+	err = html.New(html.WithExtensions(extension.GFMHTMLRenderer)).Render(&out, markdown, root)
 	p.body = template.HTML(out.String()) // it is safe: goldmark leaves out HTML in Markdown files
 	return p, err
+}
+
+// headingText returns a heading as the file has it, without the number signs.
+func headingText(heading *ast.Heading, markdown []byte) string {
+	var out strings.Builder
+	for _, line := range heading.Source() {
+		out.WriteString(line.Str(markdown))
+	}
+	return out.String()
 }
 
 // linkTarget returns the link of a file as the site has it: to another page, or to the file in the repository.

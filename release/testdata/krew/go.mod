@@ -1,7 +1,7 @@
 // The krew that the plugin's archive is installed with in a test.
 module github.com/pullpace/pace/release/testdata/krew
 
-go 1.26.0
+go 1.27.0
 
 tool sigs.k8s.io/krew/cmd/krew
 

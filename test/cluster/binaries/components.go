@@ -9,7 +9,7 @@ import (
 // These are the versions of k8s.io/kubernetes in modules/cluster/go.mod and modules/oldest/go.mod.
 // The components report them.
 const (
-	KubernetesVersion = "v1.37.2"
+	KubernetesVersion = "v1.37.3"
 	OldestKubernetes  = "v1.32.13"
 )
 

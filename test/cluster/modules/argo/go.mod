@@ -2,7 +2,7 @@
 // modules that do not exist; the requirement of k8s.io/kubelet names one that does.
 module github.com/pullpace/pace/test/cluster/modules/argo
 
-go 1.26.1
+go 1.27.0
 
 tool github.com/argoproj/argo-rollouts/cmd/rollouts-controller
 

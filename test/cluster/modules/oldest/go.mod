@@ -2,7 +2,7 @@
 // version with it.
 module github.com/pullpace/pace/test/cluster/modules/oldest
 
-go 1.26.6
+go 1.27.0
 
 tool (
 	k8s.io/kubernetes/cmd/kube-apiserver

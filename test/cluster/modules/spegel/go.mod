@@ -1,7 +1,7 @@
 // The Spegel by which the nodes of a test cluster serve each other images.
 module github.com/pullpace/pace/test/cluster/modules/spegel
 
-go 1.26.6
+go 1.27.0
 
 tool github.com/spegel-org/spegel
 
