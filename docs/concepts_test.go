@@ -41,7 +41,7 @@ func table(t *testing.T, marker string) [][]core.Units {
 func row(t *testing.T, line string) []core.Units {
 	t.Helper()
 	var out []core.Units
-	for _, cell := range strings.Split(strings.Trim(line, "| "), "|") {
+	for cell := range strings.SplitSeq(strings.Trim(line, "| "), "|") {
 		cell = strings.TrimSpace(cell)
 		if cell == "-" {
 			cell = "-1"

@@ -3,6 +3,7 @@ package controller
 import (
 	"context"
 	"fmt"
+	"maps"
 	"strconv"
 	"strings"
 	"testing"
@@ -78,9 +79,7 @@ func (c *simulation) runControllers() {
 	if err := c.client.Get(ctx, client.ObjectKey{Namespace: "shop", Name: "web-" + newest}, &rs); err != nil {
 		c.t.Fatal(err)
 	}
-	for key, value := range d.Annotations {
-		rs.Annotations[key] = value
-	}
+	maps.Copy(rs.Annotations, d.Annotations)
 	rs.Annotations["deployment.kubernetes.io/revision"] = strconv.Itoa(c.replicaSets[newest])
 	rs.Spec.Replicas = d.Spec.Replicas
 	if err := c.client.Update(ctx, &rs); err != nil {

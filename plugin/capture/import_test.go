@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io/fs"
+	"maps"
 	"math"
 	"os"
 	"path/filepath"
@@ -40,9 +41,7 @@ type question struct {
 func (q question) read(t failer) Manifests {
 	t.Helper()
 	files := fstest.MapFS{"app.yaml": {Data: []byte(q.manifests)}}
-	for name, file := range q.files {
-		files[name] = file
-	}
+	maps.Copy(files, q.files)
 	r := manifest.NewReader(manifest.Options{
 		Program: "pace", Command: "pace plan", Validation: manifest.Auto, Scenario: true,
 		Owned:    func(manifest.OwnerKey) (int64, []string) { return 0, nil },

@@ -223,7 +223,7 @@ func TestTheChangesAreComplete(t *testing.T) {
 		}
 	}
 	for goType, d := range declarations() {
-		for _, name := range strings.Fields(d.used) {
+		for name := range strings.FieldsSeq(d.used) {
 			if !strings.Contains(written, name+":") {
 				t.Errorf("no change shows that %s of %s is used", name, goType)
 			}
@@ -236,7 +236,7 @@ func TestDeclaredFieldsExist(t *testing.T) {
 	uses := newFieldUses()
 	for goType, d := range uses.declared {
 		lists := slices.Concat([]string{d.used, d.harmless, d.searched}, slices.Collect(maps.Values(d.topics)), slices.Collect(maps.Keys(d.neutral)))
-		for _, name := range strings.Fields(strings.Join(lists, " ")) {
+		for name := range strings.FieldsSeq(strings.Join(lists, " ")) {
 			if !slices.ContainsFunc(uses.of(goType), func(f fieldUse) bool { return f.name == name }) {
 				t.Errorf("%s has no field %s", goType, name)
 			}

@@ -340,7 +340,7 @@ func (w *world) draft(with remedy) *draft.Scenario {
 		if g.always && !with.pinned {
 			workload.ImagePullPolicy = scenario.PullPolicy(corev1.PullAlways)
 		}
-		for _, image := range strings.Fields(g.images) {
+		for image := range strings.FieldsSeq(g.images) {
 			key := registry + " " + image
 			if imageNames[key] == "" {
 				imageNames[key] = fmt.Sprintf("image-%d", len(imageNames)+1)

@@ -44,7 +44,7 @@ spec:
 // alone returns the scenario without the cluster west.
 func alone() string {
 	var kept []string
-	for _, line := range strings.Split(apart, "\n") {
+	for line := range strings.SplitSeq(apart, "\n") {
 		if !strings.Contains(line, "west") || strings.Contains(line, "clusters:") {
 			kept = append(kept, strings.Replace(line, "[east, west]", "[east]", 1))
 		}

@@ -116,8 +116,8 @@ func detach(v reflect.Value, mapString func(any) any) {
 			detach(v.Index(i), mapString)
 		}
 	case reflect.Struct:
-		for i := range v.NumField() {
-			detach(v.Field(i), mapString)
+		for _, field := range v.Fields() {
+			detach(field, mapString)
 		}
 	}
 }

@@ -337,9 +337,9 @@ func holds(a float64, op string, b float64) bool {
 
 func evaluate(expr string, values map[string]float64) (float64, error) {
 	var sum float64
-	for _, term := range strings.Split(expr, "+") {
+	for term := range strings.SplitSeq(expr, "+") {
 		product := 1.0
-		for _, factor := range strings.Split(term, "*") {
+		for factor := range strings.SplitSeq(term, "*") {
 			f, err := atom(factor, values)
 			if err != nil {
 				return 0, err

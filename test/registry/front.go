@@ -2,6 +2,7 @@ package registry
 
 import (
 	"context"
+	"maps"
 	"net"
 	"net/http"
 	"sync"
@@ -186,9 +187,7 @@ func (f *front) record(x *exchange, status int) {
 // send writes the response to the client.
 func (f *front) send(x *exchange, res *answer) {
 	w := x.writer()
-	for name, values := range res.header {
-		w.Header()[name] = values
-	}
+	maps.Copy(w.Header(), res.header)
 	w.WriteHeader(res.status)
 	if x.r.Method != http.MethodHead {
 		_, _ = w.Write(res.body.Bytes()) // the client may be gone, and the log has the answer

@@ -3,6 +3,7 @@ package registry_test
 import (
 	"encoding/json"
 	"io"
+	"maps"
 	"net/http"
 	"sync"
 	"testing"
@@ -154,9 +155,7 @@ func try(t *testing.T, c *http.Client, method, url string, header http.Header) (
 	if err != nil {
 		t.Fatal(err)
 	}
-	for k, v := range header {
-		req.Header[k] = v
-	}
+	maps.Copy(req.Header, header)
 	res, err := c.Do(req)
 	if err != nil {
 		return response{}, err

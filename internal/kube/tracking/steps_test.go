@@ -2,6 +2,7 @@ package tracking
 
 import (
 	"fmt"
+	"maps"
 	"testing"
 	"time"
 
@@ -176,9 +177,7 @@ func TestWhatEndsAClaim(t *testing.T) {
 				tr.StepGoes(kubetest.Start, stepOf("0"), v1alpha1.ReleaseMark{Time: kubetest.Start})
 			}
 			u := makeRollout(t, tc.step, "")
-			for key, value := range parse(t, "status: {"+tc.status+"}").Object["status"].(map[string]any) {
-				u.Object["status"].(map[string]any)[key] = value
-			}
+			maps.Copy(u.Object["status"].(map[string]any), parse(t, "status: {"+tc.status+"}").Object["status"].(map[string]any))
 			tr.Rollout(kubetest.Start, u)
 			if _, exists := tr.ClaimOf(stepOf("0")); exists == tc.ends {
 				t.Errorf("the claim is there: %v, want %v", exists, !tc.ends)

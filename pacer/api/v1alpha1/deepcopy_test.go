@@ -30,8 +30,8 @@ func fill(v reflect.Value) {
 		case *resource.Quantity:
 			*value = resource.MustParse("0.123456789012345678901234567890") // too long for the struct, so it is behind a pointer
 		default:
-			for i := range v.NumField() {
-				fill(v.Field(i))
+			for _, field := range v.Fields() {
+				fill(field)
 			}
 		}
 	case reflect.String:

@@ -133,7 +133,7 @@ func readShipped(ctx context.Context, name string) (string, error) {
 // interval.
 func (f *gateProxy) applyTemplates(ctx context.Context, text string) error {
 	text = strings.NewReplacer(serviceURL, f.url, "interval: 20s", "interval: "+holdEvery.String()).Replace(text)
-	for _, document := range strings.Split(text, "\n---\n") {
+	for document := range strings.SplitSeq(text, "\n---\n") {
 		u := &unstructured.Unstructured{}
 		if err := yaml.Unmarshal([]byte(document), &u.Object); err != nil {
 			return fmt.Errorf("reading an object: %w", err)

@@ -29,7 +29,7 @@ func (l *Lab) Evidence(ctx context.Context, name string) string {
 	run("get", "events", "-n", name, "--sort-by=.lastTimestamp")
 	run("pace", "budget", name, "--spent")
 	run("pace", "status", "-o", "wide", "-n", name)
-	for _, d := range strings.Fields(l.Kubectl(ctx, "get", "deployments", "-n", name, "-o", "name").Stdout) {
+	for d := range strings.FieldsSeq(l.Kubectl(ctx, "get", "deployments", "-n", name, "-o", "name").Stdout) {
 		run("pace", "explain", "deploy/"+d[strings.Index(d, "/")+1:], "-n", name)
 	}
 	run("logs", "-n", "pullpace-system", "-l", "app.kubernetes.io/name=pacer", "--tail=40", "--prefix")

@@ -46,7 +46,7 @@ func (s Step) Action() string {
 func Parse(text string) (History, error) {
 	h := History{Replicas: 1}
 	workload, steps, _ := strings.Cut(text, ":")
-	for _, word := range strings.Fields(workload) {
+	for word := range strings.FieldsSeq(workload) {
 		if err := h.readProperty(word); err != nil {
 			return History{}, fmt.Errorf("reading %q: %w", word, err)
 		}
@@ -54,7 +54,7 @@ func Parse(text string) (History, error) {
 	if h.Kind == "" {
 		return History{}, fmt.Errorf("the workload needs one of the kinds %v", kinds())
 	}
-	for _, word := range strings.Fields(steps) {
+	for word := range strings.FieldsSeq(steps) {
 		if err := h.readStep(word); err != nil {
 			return History{}, fmt.Errorf("reading %q: %w", word, err)
 		}
