@@ -49,7 +49,7 @@ func documents(t *testing.T) map[string]document {
 }
 
 func parseMarkdown(source []byte) document {
-	markdown := parser.New(parser.WithExtensions(extension.GFMParser), parser.WithAutoHeadingID())
+	markdown := parser.New(parser.WithExtensions(extension.NewGFMParser()), parser.WithAutoHeadingID())
 	d := document{source: string(source)}
 	// Walk fails only if the function does.
 	_ = ast.Walk(markdown.Parse(source), func(node ast.Node, entering bool) (ast.WalkStatus, error) {

@@ -47,7 +47,8 @@ func TestHelpLeavesGlobalFlagsToKubectl(t *testing.T) {
 		h.expect(h.run(append(path, "--help")...), ExitOK, `"kubectl options"`)
 		h.expectNone("--tls-server-name")
 		cmd.NonInheritedFlags().VisitAll(func(f *pflag.Flag) {
-			if cmd.HasParent() && !f.Hidden && !strings.Contains(h.out.String(), "--"+f.Name+" ") {
+			listed := regexp.MustCompile(`(?m)^ +(-\w, )?--` + f.Name + `[ \[]`) // a Boolean flag is --wait[=true|false]
+			if cmd.HasParent() && !f.Hidden && !listed.MatchString(h.out.String()) {
 				t.Errorf("the help of %s lacks --%s", cmd.CommandPath(), f.Name)
 			}
 		})

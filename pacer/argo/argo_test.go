@@ -100,12 +100,13 @@ func TestArgoUnderstandsEveryAnswer(t *testing.T) {
 	}
 }
 
-// This is why the gate always answers with an object: Argo 1.10.1 goes on if the answer is empty.
-func TestArgoTakesAnEmptyAnswerForSuccess(t *testing.T) {
+// This is why the gate always answers with an object: an empty answer is an error for Argo 1.11, and success for
+// earlier versions. Source: parseResponse in metricproviders/webmetric/webmetric.go.
+func TestArgoTakesAnEmptyAnswerForAnError(t *testing.T) {
 	t.Parallel()
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusNoContent) }))
 	defer server.Close()
-	if m := measure(t, readMetric(t, "pull-budget.yaml", server.URL)); m.Phase != rollouts.AnalysisPhaseSuccessful {
+	if m := measure(t, readMetric(t, "pull-budget.yaml", server.URL)); m.Phase != rollouts.AnalysisPhaseError {
 		t.Errorf("phase %s of an empty answer: Argo has changed, so may the contract", m.Phase)
 	}
 }

@@ -35,8 +35,9 @@ type Answer struct {
 	Message           string      `json:"message,omitempty"`
 }
 
-// Gate answers whether a step may go on. Every answer, even to nonsense, has status 200 and a JSON object: Argo takes
-// an empty body for success, fails at `null`, and counts other statuses as errors. A gate is safe for concurrent use.
+// Gate answers whether a step may go on. Every answer, even to nonsense, has status 200 and a JSON object: Argo fails
+// at `null`, counts other statuses as errors, and before 1.11 takes an empty body for success. A gate is safe for
+// concurrent use.
 type Gate struct {
 	questions *Questions
 	watch     *Watch

@@ -125,7 +125,7 @@ func render(files fs.FS, name string, names []string) (page, error) {
 	if err != nil {
 		return page{}, err
 	}
-	root := parser.New(parser.WithExtensions(extension.GFMParser), parser.WithAutoHeadingID()).Parse(markdown)
+	root := parser.New(parser.WithExtensions(extension.NewGFMParser()), parser.WithAutoHeadingID()).Parse(markdown)
 	p := page{Path: pagePath(name), Title: name}
 	_ = ast.Walk(root, func(n ast.Node, entering bool) (ast.WalkStatus, error) { // only the function could fail
 		if !entering {
@@ -144,7 +144,7 @@ func render(files fs.FS, name string, names []string) (page, error) {
 		return ast.WalkContinue, nil
 	})
 	var out bytes.Buffer
-	err = html.New(html.WithExtensions(extension.GFMHTMLRenderer)).Render(&out, markdown, root)
+	err = html.New(html.WithExtensions(extension.NewGFMHTMLRenderer())).Render(&out, markdown, root)
 	p.body = template.HTML(out.String()) // it is safe: goldmark leaves out HTML in Markdown files
 	return p, err
 }
