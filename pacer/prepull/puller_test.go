@@ -360,6 +360,24 @@ func TestAFinishedPrePullGoesWhenItSaysSo(t *testing.T) {
 	}
 }
 
+// A pod whose hold expired would pull without quota. So a PrePull waits for as long as there is none, as docs/enforce.md says.
+func TestAWaitingPodIsReplacedBeforeItsHoldExpires(t *testing.T) {
+	t.Parallel()
+	w := makeWorld(t, node("n1"), shop.Deployment(), makePrePull())
+	for hour := range 3 * int(v1alpha1.DefaultMaxHold/time.Hour) {
+		w.look() // deletes the pod whose hold ends soon
+		w.look()
+		pods := w.pods()
+		if len(pods) != 1 {
+			t.Fatalf("after %d hours, there are %d pods, want one", hour, len(pods))
+		}
+		if until := gate.HoldUntil(pods[0]); !until.After(w.clock.Now()) {
+			t.Fatalf("after %d hours, the pod is only held until %s", hour, until)
+		}
+		w.clock.Step(time.Hour)
+	}
+}
+
 // With spec.keep, nodes that join after all others have the image get it too.
 func TestAKeptPrePullBringsImagesToNewNodes(t *testing.T) {
 	t.Parallel()
