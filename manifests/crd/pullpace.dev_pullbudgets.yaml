@@ -79,8 +79,9 @@ spec:
                   Pace retries with one pod at a time.
                 properties:
                   base:
-                    description: Base is how long the circuit breaker stays open the
-                      first time. Defaults to 30s.
+                    description: |-
+                      Base is the upper limit of the first back-off, whose length is random. The limit doubles after
+                      each failed trial pod. Defaults to 30s.
                     maxLength: 40
                     type: string
                     x-kubernetes-validations:
@@ -97,8 +98,8 @@ spec:
                     type: integer
                   max:
                     description: |-
-                      Max is the longest time that the circuit breaker stays open before Pace releases a trial pod.
-                      Defaults to 30m.
+                      Max is the longest back-off before Pace releases a trial pod. Retry-After or an exhausted quota
+                      can keep the circuit breaker open for longer. Defaults to 30m.
                     maxLength: 40
                     type: string
                     x-kubernetes-validations:

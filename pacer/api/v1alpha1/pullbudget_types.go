@@ -331,13 +331,14 @@ type Breaker struct {
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=100
 	FailurePercent *int32 `json:"failurePercent,omitempty"`
-	// Base is how long the circuit breaker stays open the first time. Defaults to 30s.
+	// Base is the upper limit of the first back-off, whose length is random. The limit doubles after
+	// each failed trial pod. Defaults to 30s.
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=40
 	// +kubebuilder:validation:XValidation:rule="duration(self) > duration('0s')",message="breaker.base must be a duration above zero, such as 30s"
 	Base *metav1.Duration `json:"base,omitempty"`
-	// Max is the longest time that the circuit breaker stays open before Pace releases a trial pod.
-	// Defaults to 30m.
+	// Max is the longest back-off before Pace releases a trial pod. Retry-After or an exhausted quota
+	// can keep the circuit breaker open for longer. Defaults to 30m.
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=40
 	// +kubebuilder:validation:XValidation:rule="duration(self) > duration('0s')",message="breaker.max must be a duration above zero, such as 30m"
