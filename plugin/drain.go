@@ -40,7 +40,7 @@ func newDrain(s *cli.Session) *cobra.Command {
 			"does, and reports when its machine can be deleted. Do not use this command for Karpenter NodePools,\n" +
 			"because Karpenter replaces those nodes itself.\n\n" +
 			"PodDisruptionBudgets are respected. A workload that has no PodDisruptionBudget is drained\n" +
-			"from one node at a time. All old nodes are cordoned as soon as the pods of the first can move.\n" +
+			"from one node at a time. All old nodes are cordoned as soon as the pods of one old node can move.\n" +
 			"You need the permissions for `kubectl drain`, and permission to create PrePulls.\n\n" +
 			"Before it starts, the command warns of images on the old nodes that new nodes cannot pull.\n\n" +
 			"Ctrl-C interrupts the drain. To continue, run the same command again from any machine.\n\n" +
