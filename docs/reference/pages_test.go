@@ -9,7 +9,6 @@ import (
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"sigs.k8s.io/yaml"
 
-	"github.com/pullpace/pace/docs/reference"
 	"github.com/pullpace/pace/manifests"
 	"github.com/pullpace/pace/test/pages"
 )
@@ -27,12 +26,12 @@ func TestPagesAreCurrent(t *testing.T) {
 
 		"../alerts/README.md": alertIndex(t),
 
-		"api.md":    reference.API(crds(t)),
+		"api.md":    pages.API(crds(t)),
 		"result.md": result(t),
 		"plan.md":   plan(t),
 		"doctor.md": diagnosis(t),
 
-		"scenario.md":          reference.Scenario(scenarioSchema(t)),
+		"scenario.md":          pages.Scenario(scenarioSchema(t)),
 		"scenario.schema.json": asJSON(t, scenarioSchema(t)),
 	} {
 		if *update {
@@ -53,7 +52,7 @@ func TestPagesAreCurrent(t *testing.T) {
 
 func alertIndex(t *testing.T) string {
 	t.Helper()
-	page, err := reference.AlertIndex(rules(t))
+	page, err := pages.AlertIndex(rules(t))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -66,7 +65,7 @@ func result(t *testing.T) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	page, err := reference.Result(source)
+	page, err := pages.Result(source)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -96,7 +95,7 @@ func diagnosis(t *testing.T) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	page, err := reference.Diagnosis(source)
+	page, err := pages.Diagnosis(source)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -10,9 +10,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/pullpace/pace/docs/reference"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/test/pages"
 )
 
 func rules(t *testing.T) []byte {
@@ -27,7 +27,7 @@ func rules(t *testing.T) []byte {
 // runbooks has the folders with one page for each entry of a list.
 func runbooks(t *testing.T) map[string][]string {
 	t.Helper()
-	alerts, err := reference.Alerts(rules(t))
+	alerts, err := pages.Alerts(rules(t))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -101,7 +101,7 @@ var (
 // Every link of a page has a target, and Pace serves every metric that a page names.
 func TestRunbooksLeadSomewhere(t *testing.T) {
 	t.Parallel()
-	served := metric.FindAllString(reference.Metrics(), -1)
+	served := metric.FindAllString(pages.Metrics(), -1)
 	links := 0
 	for folder, names := range runbooks(t) {
 		if folder == "alerts" {
@@ -130,7 +130,7 @@ func TestRunbooksLeadSomewhere(t *testing.T) {
 	if links < 50 {
 		t.Errorf("only %d links: the test proves nothing", links)
 	}
-	alerts, err := reference.Alerts(rules(t))
+	alerts, err := pages.Alerts(rules(t))
 	if err != nil {
 		t.Fatal(err)
 	}

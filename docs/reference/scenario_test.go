@@ -11,17 +11,17 @@ import (
 	"k8s.io/apiextensions-apiserver/pkg/apiserver/validation"
 	"sigs.k8s.io/yaml"
 
-	"github.com/pullpace/pace/docs/reference"
 	"github.com/pullpace/pace/simulate/scenario"
+	"github.com/pullpace/pace/test/pages"
 )
 
 func scenarioSchema(t *testing.T) apiextensionsv1.JSONSchemaProps {
 	t.Helper()
-	source, err := reference.ReadSource("../../simulate/scenario")
+	source, err := pages.ReadSource("../../simulate/scenario")
 	if err != nil {
 		t.Fatal(err)
 	}
-	schema, err := reference.ScenarioSchema(source, crds(t))
+	schema, err := pages.ScenarioSchema(source, crds(t))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -20,8 +20,8 @@ import (
 	"sigs.k8s.io/kustomize/kyaml/filesys"
 	"sigs.k8s.io/yaml"
 
-	"github.com/pullpace/pace/docs/reference"
 	"github.com/pullpace/pace/test/cluster/binaries"
+	"github.com/pullpace/pace/test/pages"
 )
 
 // rule is an alert of rules.yaml.
@@ -143,7 +143,7 @@ var metric = regexp.MustCompile(`pullpace_[a-z0-9_]+`)
 func served(t *testing.T) map[string]bool {
 	t.Helper()
 	names := map[string]bool{}
-	for _, name := range metric.FindAllString(reference.Metrics(), -1) {
+	for _, name := range metric.FindAllString(pages.Metrics(), -1) {
 		names[name] = true
 		for _, part := range []string{"_bucket", "_sum", "_count"} {
 			names[name+part] = true

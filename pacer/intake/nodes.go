@@ -1,35 +1,11 @@
 package intake
 
 import (
-	"cmp"
 	"time"
 
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/feedback"
 )
-
-// Ahead is a node that may get images before pods need them.
-//
-// Deprecated: use engine.ChoosePrePullNodes, which knows zones.
-type Ahead struct {
-	Runs  bool // it runs pods of the same workload
-	Has   bool // it has the images, or is pulling them
-	Takes int  // how many more of the pods it has room for
-}
-
-// Compare sorts the nodes first that the next pods go to.
-func (a Ahead) Compare(b Ahead) int {
-	rank := func(node Ahead) int {
-		switch {
-		case node.Runs:
-			return 0
-		case node.Has:
-			return 1
-		}
-		return 2
-	}
-	return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(b.Takes, a.Takes))
-}
 
 // AheadOn returns on how many nodes the next pods of a workload will stand: on as many as its pods do now, and on at
 // least minNodes if it has so many replicas.

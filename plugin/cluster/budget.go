@@ -13,7 +13,6 @@ import (
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/quota"
@@ -182,9 +181,6 @@ func Account(row view.Budget) view.Account {
 	}
 	return a
 }
-
-// Covers is an earlier name of ruleset.Covers.
-func Covers(b v1alpha1.PullBudget, hosts ...string) bool { return ruleset.Covers(b, hosts...) }
 
 // RefillEvery returns how long the slowest account takes to allow one more pull. Example: 100 pulls an hour are one
 // every 36 s. It returns 0 if no limit is known.

@@ -83,12 +83,6 @@ func (c *Census) Unread() []view.UnreadRegistry {
 
 func (c *Census) Registries() int { return len(c.hosts) }
 
-// Known and Proposal are earlier names of types in package kube.
-type (
-	Known    = ruleset.Known
-	Proposal = ruleset.Proposal
-)
-
 // Propose returns a PullBudget for each registry that has none and that answered a node.
 func (c *Census) Propose(known ruleset.Known) (proposals []ruleset.Proposal, notes []string) {
 	uses := map[string]*ruleset.RegistryUse{}

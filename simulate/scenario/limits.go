@@ -12,11 +12,6 @@ const (
 	MaxFileBytes = 64 << 20
 )
 
-// MaxBytes is the size to which earlier versions limited a scenario file.
-//
-// Deprecated: use [MaxFileBytes].
-const MaxBytes = 2 << 20
-
 // These keep a short file from needing as much time and memory as the largest one, or more.
 const (
 	// maxCopiedValues limits the values that counts write out, and those that edits add to lists.

@@ -16,7 +16,6 @@ type layer struct {
 // layers lists every folder with code. The first that matches a package counts.
 func layers() []layer {
 	return []layer{
-		{"pacer/core/engine/enginetest", []string{"test/engineworld"}, "tests of the engine know engineworld by this name too"},
 		{"pacer/core", []string{"internal/registries"},
 			"the decision code runs in the cluster, in the simulator and in dry runs, so it depends on none of them"},
 		{"pacer/api", []string{"pacer/core"}, "the types of the API, and the only code that converts them to core"},
@@ -24,7 +23,7 @@ func layers() []layer {
 		{"pacer/heartbeat", []string{"pacer/api"}, "the failsafe reads signs of life too, and must not depend on the decision code"},
 		{"pacer/intake", []string{"pacer/core"}, "the controller and the simulator both use it, so it depends on neither"},
 		{"internal/kube", []string{"pacer/core", "pacer/api", "pacer/gate", "pacer/intake", "pacer/kube/pulled"}, "it converts between cluster objects and core, and needs the API types that select them"},
-		{"pacer/kube", []string{"internal/kube", "pacer/core", "pacer/api", "pacer/intake"}, "it only forwards"},
+		{"pacer/kube/pulled", nil, "it reads the Events of kubelets, for the controller and the plugin"},
 		{"pacer/shadow", []string{"pacer/core"}, "only the engine decides, also for policies that only watch"},
 		{"pacer/registry", []string{"pacer/core", "pacer/wording"}, "a probe needs a registry and no cluster"},
 		{"pacer/proof", []string{"pacer/api"}, "the controller and the plugin share it, and no decision depends on it"},
@@ -61,7 +60,6 @@ func layers() []layer {
 		{"internal/marks", []string{"pacer/api", "pacer/gate"}, "the webhook, the controller, the failsafe and the plugin all write the marks of kept pods"},
 		{"internal", nil, "every program may use these packages, so they depend on none"},
 		{"manifests", nil, "embedded files"},
-		{"docs/reference", []string{"test/pages"}, "the pages that test/pages writes from the code"},
 		{"docs", []string{"pacer", "plugin", "simulate", "manifests"}, "programs embed some pages, and tests run the examples in others"},
 		{"test", []string{"internal/kube", "cmd", "plugin", "pacer", "simulate", "manifests", "release", "docs"}, "tests may use everything"},
 	}
@@ -143,7 +141,7 @@ func TestCoreImportsOnlyPureStandardPackages(t *testing.T) {
 	}
 }
 
-// testOnly reports whether a package is only for tests, such as enginetest.
+// testOnly reports whether a package is only for tests, such as kubetest.
 func testOnly(p goPackage) bool { return strings.HasSuffix(p.Name, "test") }
 
 // ban forbids to import a package.
@@ -163,7 +161,6 @@ func bans() []ban {
 		{path: "math/rand", tests: true, why: "it is seeded globally; math/rand/v2 with a source of its own repeats"},
 		{path: "io/ioutil", tests: true, why: "os and io have it all"},
 		{path: "net/http/pprof", why: "it registers itself on a global mux"},
-		{path: module + "/pacer/kube", tests: true, why: "it forwards to internal/kube for the programs of others"},
 		{path: "expvar", why: "it registers itself on a global mux"},
 		{path: module + "/internal/registries", folders: []string{"pacer/registry", "pacer/probe", "pacer/readings"}, why: "a new alias must never widen where credentials go"},
 		{path: "k8s.io/client-go/kubernetes", folders: []string{"plugin/view", "simulate"}, why: "views and the simulator need no cluster"},

@@ -149,7 +149,7 @@ func (p *watchedHolds) watch() {
 		p.cluster.reporting[id] = true
 	}
 	p.cluster.watchNodes()
-	p.cluster.tracker.StatefulSet(p.statefulSet())
+	tracking.ObserveSet(p.cluster.tracker, p.statefulSet())
 	p.cluster.addPods()
 	p.cluster.watchPods(true)
 	for id, h := range p.holds {

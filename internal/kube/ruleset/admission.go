@@ -26,19 +26,10 @@ type Case struct {
 	// Deployment owns the pod's ReplicaSet, Job owns the pod. nil: not known.
 	Deployment *appsv1.Deployment
 	Job        *batchv1.Job
-	// Unguarded says that its Deployment may delete old pods before this one is ready, and that
-	// nothing keeps them while this one is held.
-	//
-	// Deprecated: admission no longer sets it, because the pods of a rollback need the gate to be placed.
-	Unguarded bool
 	// Gated is how many pods of the namespace are held already.
 	Gated int
 	// Hopeless has the names of PullBudgets whose demand exceeds their supply.
 	Hopeless map[string]bool
-	// Passes returns why the pod starts without a gate, or nothing.
-	//
-	// Deprecated: ask [Rules.MayPass] after the verdict.
-	Passes func() core.Reason
 }
 
 // Verdict is what admission does with a pod.
@@ -125,11 +116,6 @@ func (r *Rules) judge(c Case, holdable bool) Verdict {
 	} else if holdable {
 		v = r.judgeHold(c, policy)
 	}
-	if c.Passes != nil && r.MayPass(c, v) {
-		if reason := c.Passes(); reason != "" {
-			return Verdict{Reason: reason}
-		}
-	}
 	return v
 }
 
@@ -175,7 +161,7 @@ func (r *Rules) JudgeMoved(c Case) (v Verdict, gated bool) {
 func (r *Rules) judgeHold(c Case, policy *Policy) Verdict {
 	enforced := policy.Spec.Mode == v1alpha1.Enforce
 	reason := cmp.Or(policy.Refuses(c.Deployment), intake.Situation{
-		Enforced: enforced, Watched: policy.Spec.Mode == v1alpha1.Shadow, Exempt: c.Unguarded && enforced,
+		Enforced: enforced, Watched: policy.Spec.Mode == v1alpha1.Shadow,
 		Full:     c.Gated >= int(*policy.Spec.MaxGatedPerNamespace),
 		Hopeless: intake.Hopeless(r.budgetsPerImage(&c.Pod.Spec, c.Namespace.Labels), func(b *Budget) bool { return c.Hopeless[b.Name] }),
 	}.Judge())

@@ -1,5 +1,3 @@
 // Package ruleset applies PullBudgets and PacePolicies. [Rules] are all of them, and say which budget pays for a pull, which pods are
 // held at admission, and which deletions and evictions wait for a pull. It never decides when a hold ends.
-//
-// pacer/kube has an alias of Rules, so what only Pace needs is a function here, and not a method.
 package ruleset

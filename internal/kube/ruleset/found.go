@@ -64,10 +64,6 @@ func (u *RegistryUse) Add(pods int, secrets []corev1.LocalObjectReference) {
 // Known is what exists already.
 type Known struct {
 	Budgets []v1alpha1.PullBudget
-	// Image is the controller's image.
-	//
-	// Deprecated: it has no effect, because Pace paces the registry of its own image like any other.
-	Image   string
 	Secrets []string // names of the Secrets in Pace's namespace
 }
 

@@ -58,8 +58,6 @@ type trackedPod struct {
 	order       inspect.ReleaseOrder // a person's order to release it
 	shadowUntil time.Time            // when its hold would have ended in Enforce mode. Zero: it would not be held
 
-	unschedulableSince time.Time // zero: the scheduler has not given up on it
-
 	step           *rollouts.Step // it stands in for a pod of this step of a Rollout. nil: it is a real pod
 	stepReleasedAt time.Time      // when the step that made it was released. Zero: no such step
 

@@ -74,11 +74,6 @@ func (t *podTracker) updatePod(now time.Time, ref packed.Ref, step *rollouts.Ste
 		known.releasing = false
 	}
 	t.decideLane(known)
-	if !inspect.Unschedulable(p) {
-		known.unschedulableSince = time.Time{}
-	} else if known.unschedulableSince.IsZero() {
-		known.unschedulableSince = now
-	}
 	t.groupTracker.translate(known)
 	t.failures.noteFailures(now, known)
 	t.groupTracker.noteOverride(known)

@@ -50,8 +50,6 @@ type Tracker struct {
 	nodeTracker    *nodeTracker
 	stepTracker    *stepTracker
 	deletions      *deletions.Tracker
-
-	earlier earlierEvictions
 }
 
 // NewTracker returns a tracker that knows nothing.

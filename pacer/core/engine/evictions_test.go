@@ -27,7 +27,7 @@ func throttledBesideACache() (*machine, *machinePod) {
 	m := followed(100, 0, 3, 9)
 	m.haveWeb("n1", "n2")
 	m.groupAs(Group{ID: "web", Workload: "web", Class: core.ClassRollout, Follow: &Follow{MinNodes: 3}}, 0)
-	return m, m.pods[m.refusedOn("n0", "web", 1)[0].Pod]
+	return m, m.pods[m.refusedOn("n0", "web", 1)[0]]
 }
 
 func TestEachObstacleKeepsAThrottledPod(t *testing.T) {
@@ -247,7 +247,7 @@ func TestAPodStaysOnceItsKubeletHasPulled(t *testing.T) {
 	t.Parallel()
 	m := followed(100, 0, 3, 9)
 	m.groupAs(Group{ID: "web", Workload: "web", Class: core.ClassRollout}, 0)
-	pod := m.refusedOn("n0", "web", 1)[0].Pod
+	pod := m.refusedOn("n0", "web", 1)[0]
 	m.evictable(nil)
 	m.advance(2 * time.Hour)
 	m.probe()

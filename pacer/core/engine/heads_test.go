@@ -159,10 +159,10 @@ func TestNoPodIsEvictedTowardsAThrottledHead(t *testing.T) {
 		m := followed(100, 1, 3, 9)
 		m.haveWeb("n1")
 		m.alwaysPulling(Group{Lane: LaneRepair, Follow: &Follow{MinNodes: 3}}, 0, hub)
-		refused := m.refusedOn("n0", "web", 2)
+		m.refusedOn("n0", "web", 2)
+		m.evictable(nil)
 		m.answer(hub, status, 0)
-		m.engine.Ask(m.now)
-		if got := m.engine.Move(m.now, &Moves{}, slices.Values(refused)); len(got) != want {
+		if got := m.decide().Evictions; len(got) != want {
 			t.Errorf("a HEAD gets %d: %d pods are evicted, want %d", status, len(got), want)
 		}
 	}

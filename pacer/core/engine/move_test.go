@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"slices"
 	"testing"
 	"time"
 
@@ -9,19 +8,28 @@ import (
 )
 
 // refusedOn binds pods of a group to a node where the registry refuses their pulls.
-func (m *machine) refusedOn(node core.NodeID, group string, pods int) []Refused {
-	var out []Refused
+func (m *machine) refusedOn(node core.NodeID, group string, pods int) []core.PodID {
+	var out []core.PodID
 	for range pods {
 		id := m.create(group)
 		m.bind(id, node)
 		m.observe(Event{Failed: &PullFailed{Pod: id, Image: core.Image(group), Account: hub, At: m.now, Failure: throttled}})
-		out = append(out, Refused{Pod: id, Node: node, Image: core.Image(group), Account: hub, At: m.now, Repair: true})
+		out = append(out, id)
 	}
 	return out
 }
 
+// bookEvictions decides, and books the evictions as the controller does before it requests them.
+func (m *machine) bookEvictions() Decision {
+	d := m.decide()
+	for _, eviction := range d.Evictions {
+		m.observe(Event{Evicting: &eviction})
+	}
+	return d
+}
+
 // discourageN1 gives n1 a PreferNoSchedule taint, and another node capacity.
-func discourageN1(m *machine, _ []Refused) {
+func discourageN1(m *machine, _ []core.PodID) {
 	m.spare("n2", 9)
 	m.observe(Event{Pool: &Pool{ID: "all", Nodes: []core.NodeID{"n0", "n1", "n2"}, Discouraged: []core.NodeID{"n1"}}})
 }
@@ -32,7 +40,7 @@ func TestRefusedPodsMoveToNodesThatHaveTheirImage(t *testing.T) {
 	for name, tc := range map[string]struct {
 		room   int
 		follow *Follow
-		edit   func(*machine, []Refused)
+		edit   func(*machine, []core.PodID)
 		want   int
 	}{
 		"room for all":               {room: 9, follow: &Follow{MinNodes: 3}, want: 4},
@@ -41,29 +49,27 @@ func TestRefusedPodsMoveToNodesThatHaveTheirImage(t *testing.T) {
 		"a node takes one of them":   {room: 9, follow: &Follow{MinNodes: 3, PerNode: 1}, want: 1},
 		"zones alike, it is another": {room: 9, follow: &Follow{MinNodes: 3, EachZone: true}},
 		"nobody sends them":          {room: 9},
-		"nobody leads the next":      {room: 9, follow: &Follow{MinNodes: 3}, edit: func(_ *machine, r []Refused) { r[0].Repair = false }, want: 3},
+		"one of them is protected": {room: 9, follow: &Follow{MinNodes: 3}, edit: func(m *machine, refused []core.PodID) {
+			m.pods[refused[0]].Protected = true
+			m.see(m.pods[refused[0]])
+		}, want: 3},
 		// All four, although that is more than half of the workload on one node.
-		"a release": {room: 9, follow: &Follow{MinNodes: 3}, edit: func(_ *machine, r []Refused) {
-			for i := range r {
-				r[i].Repair, r[i].Held = false, true
-			}
+		"a release": {room: 9, follow: &Follow{MinNodes: 3}, edit: func(m *machine, _ []core.PodID) {
+			m.groupAs(Group{ID: "web", Workload: "web", Class: core.ClassRollout, Follow: &Follow{MinNodes: 3}}, 0)
 		}, want: 4},
-		"a paused release": {room: 9, follow: &Follow{MinNodes: 3}, edit: func(m *machine, r []Refused) {
+		"a paused release": {room: 9, follow: &Follow{MinNodes: 3}, edit: func(m *machine, _ []core.PodID) {
 			m.groupAs(Group{ID: "web", Workload: "web", Class: core.ClassRollout, Follow: &Follow{MinNodes: 3}, Paused: true}, 0)
-			for i := range r {
-				r[i].Repair, r[i].Held = false, true
-			}
 		}},
 		"the node is discouraged, and pods are nominated":  {room: 9, follow: &Follow{MinNodes: 3, Nominate: true}, edit: discourageN1, want: 4},
 		"the node is discouraged, and pods only prefer it": {room: 9, follow: &Follow{MinNodes: 3}, edit: discourageN1},
-		"their own node has the image, and asks at each start": {room: 9, follow: &Follow{MinNodes: 3}, edit: func(m *machine, _ []Refused) {
+		"their own node has the image, and asks at each start": {room: 9, follow: &Follow{MinNodes: 3}, edit: func(m *machine, _ []core.PodID) {
 			always := m.engine.cluster.groups["web"].Group
 			always.Images = []ImageUse{{Image: "web", Accounts: []core.AccountID{hub}, Always: true}}
 			m.observe(Event{Group: &always})
 			m.observe(Event{Node: &Node{ID: "n0", Images: []core.Image{"web"}}})
 		}},
-		"the node only pulls it": {room: 9, follow: &Follow{MinNodes: 3}, edit: func(m *machine, _ []Refused) { m.observe(Event{Node: &Node{ID: "n1", Zone: "b"}}) }},
-		"others are on their way there": {room: 2, follow: &Follow{MinNodes: 3}, edit: func(m *machine, _ []Refused) {
+		"the node only pulls it": {room: 9, follow: &Follow{MinNodes: 3}, edit: func(m *machine, _ []core.PodID) { m.observe(Event{Node: &Node{ID: "n1", Zone: "b"}}) }},
+		"others are on their way there": {room: 2, follow: &Follow{MinNodes: 3}, edit: func(m *machine, _ []core.PodID) {
 			m.observe(Event{Released: &Booking{Pod: m.create("web"), Node: "n1"}})
 		}, want: 1},
 	} {
@@ -77,13 +83,12 @@ func TestRefusedPodsMoveToNodesThatHaveTheirImage(t *testing.T) {
 			if tc.edit != nil {
 				tc.edit(m, refused)
 			}
+			m.evictable(nil)
 			m.advance(time.Second)
-			m.engine.Ask(m.now)
-			var moves Moves
-			if got := m.engine.Move(m.now, &moves, slices.Values(refused)); len(got) != tc.want {
+			if got := m.bookEvictions().Evictions; len(got) != tc.want {
 				t.Errorf("%d pods are replaced, want %d", len(got), tc.want)
 			}
-			if again := m.engine.Move(m.now, &moves, slices.Values(refused)); len(again) != 0 {
+			if again := m.bookEvictions().Evictions; len(again) != 0 {
 				t.Errorf("%d more are replaced before the next ones came", len(again))
 			}
 		})
@@ -102,7 +107,10 @@ func TestRefusedPodsAreNotListedWhileNoNodeHasAPlace(t *testing.T) {
 		m.advance(time.Second)
 		m.engine.Ask(m.now)
 		listed := false
-		m.engine.Move(m.now, &Moves{}, func(func(Refused) bool) { listed = true })
+		stuckPods(m.engine.snapshotAt(m.now), func(*pod) bool {
+			listed = true
+			return true
+		})
 		if listed != want {
 			t.Errorf("room for %d: listed is %t, want %t", room, listed, want)
 		}
@@ -117,19 +125,18 @@ func TestAPlaceIsKeptForTheSuccessorOfAMovedPod(t *testing.T) {
 	m.spare("n1", 1)
 	m.groupAs(Group{ID: "web", Workload: "web", Class: core.ClassRollout, Lane: LaneRepair, Follow: &Follow{MinNodes: 3}}, 0)
 	refused := m.refusedOn("n0", "web", 2)
-	var moves Moves
-	move := func() []Refused {
+	m.evictable(nil)
+	move := func() []Eviction {
 		m.advance(time.Second)
-		d := m.decide()
-		got := m.engine.Move(m.now, &moves, slices.Values(refused))
+		d := m.bookEvictions()
 		m.carryOut(d)
-		return got
+		return d.Evictions
 	}
-	if got := move(); len(got) != 1 || got[0] != refused[0] {
+	if got := move(); len(got) != 1 || got[0].Pod != refused[0] {
 		t.Fatalf("%v are replaced, want the first", got)
 	}
-	m.observe(Event{PodGone: refused[0].Pod})
-	delete(m.pods, refused[0].Pod)
+	m.observe(Event{PodGone: refused[0]})
+	delete(m.pods, refused[0])
 	next := m.create("web")
 	if got := move(); len(got) != 0 || m.pods[next].to != "n1" {
 		t.Fatalf("%v are replaced and the next goes to %q, want it on n1 and nobody replaced for that place", got, m.pods[next].to)
@@ -144,17 +151,20 @@ func TestSuccessorsThatAreThrottledAgainMoveWithABackOff(t *testing.T) {
 	m.observe(Event{Node: &Node{ID: "n1", Images: []core.Image{"web"}}})
 	m.spare("n1", 9)
 	m.groupAs(Group{ID: "web", Workload: "web", Class: core.ClassRollout, Lane: LaneRepair, Follow: &Follow{MinNodes: 3}}, 0)
+	for range 20 { // a larger workload may have more evictions in an hour than the back-off allows
+		m.observe(Event{Pod: &Pod{ID: m.create("web"), Group: "web", Phase: PodPulled, Node: "n2", Created: m.now}})
+	}
 	refused := m.refusedOn("n0", "web", 1)
-	var moves Moves
+	m.evictable(nil)
 	evictions := 0
 	for range 3600 {
 		m.advance(time.Second)
-		if len(m.engine.Move(m.now, &moves, slices.Values(refused))) == 0 {
+		if len(m.bookEvictions().Evictions) == 0 {
 			continue
 		}
 		evictions++
-		m.observe(Event{PodGone: refused[0].Pod})
-		delete(m.pods, refused[0].Pod)
+		m.observe(Event{PodGone: refused[0]})
+		delete(m.pods, refused[0])
 		refused = m.refusedOn("n0", "web", 1)
 	}
 	if evictions != 18 {
@@ -172,16 +182,15 @@ func TestAPodThatWasNotEvictedIsChosenAgain(t *testing.T) {
 		m.spare("n1", 1)
 		m.groupAs(Group{ID: "web", Workload: "web", Class: core.ClassRollout, Lane: LaneRepair, Follow: &Follow{MinNodes: 3}}, 0)
 		refused, created := m.refusedOn("n0", "web", 1), m.now
-		var moves Moves
+		m.evictable(nil)
 		moveAfter := func(d time.Duration) int {
 			m.advance(d)
-			m.decide()
-			return len(m.engine.Move(m.now, &moves, slices.Values(refused)))
+			return len(m.bookEvictions().Evictions)
 		}
 		if first, second := moveAfter(time.Second), moveAfter(time.Second); first != 1 || second != 0 {
 			t.Fatalf("%d pods are replaced and a second later %d, want 1 and 0", first, second)
 		}
-		m.observe(Event{Pod: &Pod{ID: refused[0].Pod, Group: "web", Phase: PodBound, Node: "n0", Created: created, Terminating: terminating}})
+		m.observe(Event{Pod: &Pod{ID: refused[0], Group: "web", Phase: PodBound, Node: "n0", Created: created, Terminating: terminating}})
 		if got := moveAfter(TurnIdle); got != want {
 			t.Errorf("terminating %t: %d pods are replaced after an idle turn, want %d", terminating, got, want)
 		}
@@ -209,7 +218,7 @@ func TestARefusalOutlivesTheGroupOfItsPod(t *testing.T) {
 	m := followed(100, 0, 2, 9)
 	m.observe(Event{Node: &Node{ID: "n1", Images: []core.Image{"web"}}})
 	m.follower("web", Follow{MinNodes: 2}, 0)
-	refused := m.pods[m.refusedOn("n0", "web", 1)[0].Pod]
+	refused := m.pods[m.refusedOn("n0", "web", 1)[0]]
 	again := m.engine.cluster.groups["web"].Group
 	again.ID = "web-again"
 	m.observe(Event{Group: &again})

@@ -20,11 +20,6 @@ import (
 // left. It is negative where the limit is near already.
 func Headroom(free, limit core.Units) core.Units { return free - (limit - limit/10) }
 
-// Near reports whether less than nine tenths of a limit would be left after spread units.
-//
-// Deprecated: Being near a limit no longer decides placement. Use [Headroom].
-func Near(free, spread, limit core.Units) bool { return Headroom(free, limit) < spread }
-
 // PastHalf reports whether less than half of a limit would be left after spread units.
 func PastHalf(free, spread, limit core.Units) bool { return free-limit/2 < spread }
 

@@ -23,7 +23,7 @@ func TestALimitIsNearWhenATenthOfItWouldBeGone(t *testing.T) {
 		{5, 0, 5, false}, // nothing to pull
 		{5, 1, 5, true},  // 4 left of 5, and nine tenths are 4.5
 	} {
-		if got := Near(tc.free, tc.spread, tc.limit); got != tc.want {
+		if got := Headroom(tc.free, tc.limit) < tc.spread; got != tc.want {
 			t.Errorf("%d free of %d and %d to be spent: near %t, want %t", tc.free, tc.limit, tc.spread, got, tc.want)
 		}
 	}

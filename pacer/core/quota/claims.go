@@ -14,8 +14,6 @@ import (
 type Claim struct {
 	Units   core.Units
 	Ungated bool // the pod was not held by us
-	// Deprecated: Parent has no effect. Each claim counts with its own units.
-	Parent string
 	// Manifests is how many manifests the pull asks for, 0 if the claim is not for one pull. Host is the registry
 	// host of the image.
 	Manifests int

@@ -23,7 +23,7 @@ import (
 const (
 	ArgoGroup, ArgoVersion = "argoproj.io", "v1alpha1"
 	Kind, RunKind          = "Rollout", "AnalysisRun"
-	PodHashLabel           = "rollouts-pod-template-hash" // earlier programs need it untyped, and the constant of Argo is typed
+	PodHashLabel           = argo.DefaultRolloutUniqueLabelKey
 )
 
 // These steps of a Rollout have no number.

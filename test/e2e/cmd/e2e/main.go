@@ -85,7 +85,6 @@ func parse(args []string) (settings, error) {
 	flags.BoolVar(&s.build, "build", false, "build the programs that the cases need into the cache folder, and stop")
 	flags.BoolVar(&s.record, "record", false, "write how long the cases took to "+timingsFile)
 	flags.StringVar(&s.failCase, "fail", "", "have this case fail, to see what the suite makes of it")
-	flags.Int("times", 1, "deprecated: a case runs only once")
 	if err := flags.Parse(args); err != nil {
 		return s, err
 	}
