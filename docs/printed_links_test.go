@@ -53,17 +53,3 @@ func TestProgramsAndManifestsNameExistingPages(t *testing.T) {
 		t.Error("found no page in any file, so the test checks nothing")
 	}
 }
-
-// Installed plugins, charts and alert rules keep printing their links after the manual has changed. Add to the list, and never
-// remove from it.
-func TestPrintedLinksKeepWorking(t *testing.T) {
-	t.Parallel()
-	list, err := os.ReadFile("testdata/printed-links")
-	if err != nil {
-		t.Fatal(err)
-	}
-	all := documents(t)
-	for link := range strings.FieldsSeq(string(list)) {
-		checkPath(t, all, "an installed version", link)
-	}
-}

@@ -4,9 +4,8 @@ package chart
 
 import (
 	"bytes"
-	"errors"
 	"flag"
-	"fmt"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -19,9 +18,12 @@ import (
 
 	"github.com/pullpace/pace/manifests"
 	"github.com/pullpace/pace/test/cluster/binaries"
+	"github.com/pullpace/pace/test/earlier"
 )
 
-var update = flag.Bool("update", false, "record the charts of the earlier commits again")
+var update = flag.Bool("update", false, "record the chart of the released commit again")
+
+const recording = "testdata/" + earlier.Released + ".yaml"
 
 // inputs returns the flags of `helm template` that are recorded. Each value that controls a permission is also null.
 func inputs() []string {
@@ -31,6 +33,8 @@ func inputs() []string {
 		"--set mode=Enforce --is-upgrade",
 		"--set mode=Enforce,nodeWaves=true",
 		"--set policy.mode=Off,policy.maxHold=1h,policy.placement.rebalance=false",
+		"--set policy.mode=Enforce,policy.placement.rebalance=true,policy.placement.spareCopies=true",
+		"--set policy.mode=Enforce,policy.pullFirst.rollouts=WhenAtRisk",
 		"--set policy.mode=Enforce,mode=Shadow --is-upgrade",
 		"--set image=r.example/pacer:v2,imagePullSecrets[0].name=corp",
 		"--set imageRegistry=r.example/mirror/",
@@ -56,6 +60,12 @@ func inputs() []string {
 		"--set registries=true --is-upgrade",
 		"--set registries=null",
 		"--set registries=null --is-upgrade",
+		"--set pacing=false",
+		"--set selectors=false",
+		"--set selectors=true --is-upgrade",
+		"--set pauseDisruption=true",
+		"--set pullFirstKubeSystem=true",
+		"--set argoRollouts=true",
 		"--set nodeWaves=true",
 		"--set nodeWaves=null",
 		"--set nodeWaves=null --is-upgrade",
@@ -72,12 +82,12 @@ func inputs() []string {
 // withholding takes away every permission that a value controls.
 const withholding = "--set evictions=false,prePulls=false,registries=false,nodeWaves=false --set-json rbac.viewers=[]"
 
-// record is what the chart of one commit gave.
+// record is what the chart of the released commit gave.
 type record struct {
 	// Defaults has the objects and permissions of an installation without values. Its settings are left out, because
 	// they are no promise of a value.
 	Defaults []string `json:"defaults"`
-	// Effects has each input that the chart accepted.
+	// Effects has each input.
 	Effects map[string]effect `json:"effects"`
 }
 
@@ -87,101 +97,49 @@ type effect struct {
 	Removes []string `json:"removes,omitempty"`
 }
 
-// excused reports whether today's chart may differ from that of a commit in a fact, because the recorded commits
-// disagree about it and only one can be followed. No input sets pullFirst or spareCopies, which have other defaults in a new
-// installation.
-func excused(commit, input, fact string) bool {
-	if !strings.Contains(input, "--is-upgrade") {
-		return strings.HasSuffix(fact, `.spec.pullFirst.rollouts="WhenAtRisk"`) || strings.HasSuffix(fact, `.spec.placement.spareCopies="true"`)
-	}
-	switch commit {
-	case "0996a1be": // an upgrade leaves the namespace alone, and Helm keeps it
-		return strings.Contains(fact, "Namespace/pullpace-system")
-	case "715aefe1": // it granted the permission to create PullBudgets in an upgrade that did not ask for it
-		ofRegistries := strings.HasSuffix(fact, "/pacer-registries") || strings.HasSuffix(fact, " pullbudgets.pullpace.dev")
-		return ofRegistries && !strings.Contains(input, "registries=true")
-	}
-	return false
-}
-
-// isSharedWithFailsafe reports whether a fact is a permission that was added since: the failsafe's, to delete a gated
-// pod whose release is rejected. Only values that already let the controller evict and delete pods may grant it.
-func isSharedWithFailsafe(fact string, now sets.Set[string]) bool {
-	return fact == permissionFact+"ServiceAccount/pacer-failsafe may delete pods" &&
-		now.HasAll(permissionFact+"ServiceAccount/pacer may delete pods", permissionFact+"ServiceAccount/pacer may create pods/eviction")
-}
-
-// readsSelectors reports whether a fact is one of the permissions with which pre-pull pods avoid selectors. Only a new installation
-// that may create pods gets them.
-func readsSelectors(input, fact string, now sets.Set[string]) bool {
-	const may = permissionFact + "ServiceAccount/pacer may "
-	return (fact == may+"list services" || fact == may+"list poddisruptionbudgets.policy") && now.Has(may+"create pods") &&
-		!strings.Contains(input, "--is-upgrade")
-}
-
 func TestEarlierValuesGiveWhatTheyGave(t *testing.T) {
-	files, err := filepath.Glob("testdata/*.yaml")
-	if err != nil || len(files) == 0 {
-		t.Fatalf("the records are %v: %v", files, err)
-	}
 	today := renderer{helm: helm(t), chart: t.TempDir()}
 	if err := os.CopyFS(today.chart, manifests.Files()); err != nil {
 		t.Fatal(err)
 	}
+	if *update {
+		write(t, today.helm)
+	}
+	released := read(t)
 	// The product may need new permissions. Only those that a value controls are compared.
-	unconditional := today.mustRender(t, withholding)
-	records := map[string]record{}
-	for _, file := range files {
-		commit := strings.TrimSuffix(filepath.Base(file), ".yaml")
-		if *update {
-			write(t, file, today.helm, commit)
-		}
-		records[commit] = read(t, file)
-	}
+	unconditional := today.render(t, withholding)
+	inputsOf := map[string][]string{}
 	for _, input := range append(inputs(), "") {
-		t.Run(input, func(t *testing.T) {
-			t.Parallel()
-			now := today.mustRender(t, input)
-			recorded := false
-			for commit, earlier := range records {
-				effect, accepted := earlier.Effects[input]
-				if !accepted {
-					continue
-				}
-				recorded = true
-				for _, d := range differences(earlier.Defaults, effect, now, unconditional) {
-					if !excused(commit, input, d.fact) && !isSharedWithFailsafe(d.fact, now) && !readsSelectors(input, d.fact, now) {
-						t.Errorf("compared with %s, this %s: %s", commit, d.how, d.fact)
-					}
-				}
-			}
-			if !recorded {
-				t.Error("no record has this input: run the test with -update")
-			}
-		})
+		effect, recorded := released.Effects[input]
+		if !recorded {
+			t.Fatalf("%q is not recorded: run the test with -update", input)
+		}
+		for _, difference := range differences(released.Defaults, effect, today.render(t, input), unconditional) {
+			inputsOf[difference] = append(inputsOf[difference], input)
+		}
 	}
-}
-
-// difference is a fact in which today's chart breaks a promise.
-type difference struct {
-	how  string
-	fact string
+	for _, problem := range earlier.Problems("chart", slices.Sorted(maps.Keys(inputsOf))) {
+		t.Error(problem)
+		if affected := inputsOf[strings.TrimPrefix(problem, "chart: ")]; affected != nil {
+			t.Logf("that is so for %d inputs, such as %q", len(affected), affected[0])
+		}
+	}
 }
 
 // differences compares today's facts of an input with the recorded ones.
-func differences(defaults []string, e effect, now, unconditional sets.Set[string]) []difference {
-	earlier := sets.New(defaults...).Insert(e.Adds...).Delete(e.Removes...)
-	var all []difference
+func differences(defaults []string, e effect, now, unconditional sets.Set[string]) []string {
+	then := sets.New(defaults...).Insert(e.Adds...).Delete(e.Removes...)
+	var all []string
 	add := func(how string, facts sets.Set[string]) {
 		for _, fact := range sets.List(facts) {
-			all = append(all, difference{how: how, fact: fact})
+			all = append(all, how+": "+fact)
 		}
 	}
 	// The product may also stop needing a permission, unless a value asked for it.
-	promised := only(earlier, objectFact).Insert(e.Adds...)
+	promised := only(then, objectFact).Insert(e.Adds...)
 	add("is missing", promised.Difference(now))
 	add("is no longer left out", now.Intersection(sets.New(e.Removes...)))
-	add("is newly granted", only(now, permissionFact).Difference(earlier).Difference(unconditional).Delete(e.Removes...))
+	add("is newly granted", only(now, permissionFact).Difference(then).Difference(unconditional).Delete(e.Removes...))
 	return all
 }
 
@@ -190,11 +148,11 @@ func TestEachKindOfDifferenceIsFound(t *testing.T) {
 	defaults := []string{"object A", "object B", "permission old"}
 	recorded := effect{Adds: []string{"setting C"}, Removes: []string{"object B"}}
 	now := sets.New("object B", "object new", "permission old", "permission new", "permission always", "setting new")
-	want := []difference{
-		{how: "is missing", fact: "object A"},
-		{how: "is missing", fact: "setting C"},
-		{how: "is no longer left out", fact: "object B"},
-		{how: "is newly granted", fact: "permission new"},
+	want := []string{
+		"is missing: object A",
+		"is missing: setting C",
+		"is no longer left out: object B",
+		"is newly granted: permission new",
 	}
 	if got := differences(defaults, recorded, now, sets.New("permission always")); !slices.Equal(got, want) {
 		t.Errorf("the differences are %v, want %v", got, want)
@@ -207,28 +165,17 @@ type renderer struct {
 	chart string
 }
 
-// errRefused says that the chart does not accept an input.
-var errRefused = errors.New("helm refused")
-
-func (r renderer) render(t *testing.T, input string) (sets.Set[string], error) {
+func (r renderer) render(t *testing.T, input string) sets.Set[string] {
 	t.Helper()
 	args := append([]string{"template", "pace", r.chart, "--namespace", "pullpace-system"}, strings.Fields(input)...)
 	var stderr bytes.Buffer
 	cmd := exec.CommandContext(t.Context(), r.helm, args...)
 	cmd.Stderr = &stderr
 	out, err := cmd.Output()
-	if _, exited := errors.AsType[*exec.ExitError](err); exited {
-		return nil, fmt.Errorf("%w %q: %s", errRefused, input, &stderr)
-	}
 	if err != nil {
-		return nil, err
+		t.Fatalf("rendering %q: %v\n%s", input, err, &stderr)
 	}
-	return factsOf(string(out))
-}
-
-func (r renderer) mustRender(t *testing.T, input string) sets.Set[string] {
-	t.Helper()
-	facts, err := r.render(t, input)
+	facts, err := factsOf(string(out))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -251,45 +198,39 @@ func helm(t *testing.T) string {
 	return filepath.Join(dir, "helm")
 }
 
-func read(t *testing.T, file string) record {
+func read(t *testing.T) record {
 	t.Helper()
 	var r record
-	text, err := os.ReadFile(file)
+	text, err := os.ReadFile(recording)
 	if err == nil {
 		err = yaml.UnmarshalStrict(text, &r)
 	}
 	if err != nil || len(r.Effects) == 0 {
-		t.Fatalf("%s has no record: %v", file, err)
+		t.Fatalf("%s has no record: %v", recording, err)
 	}
 	return r
 }
 
-// write records the chart of a commit.
-func write(t *testing.T, file, helm, commit string) {
+// write records the chart of the released commit.
+func write(t *testing.T, helm string) {
 	t.Helper()
 	dir := t.TempDir()
 	archive := filepath.Join(dir, "chart.tar")
-	for _, command := range [][]string{{"git", "-C", "../../..", "archive", "-o", archive, commit, "manifests"}, {"tar", "-xf", archive, "-C", dir}} {
+	for _, command := range [][]string{{"git", "-C", "../../..", "archive", "-o", archive, earlier.Released, "manifests"}, {"tar", "-xf", archive, "-C", dir}} {
 		if out, err := exec.CommandContext(t.Context(), command[0], command[1:]...).CombinedOutput(); err != nil {
-			t.Fatalf("taking %s from the history: %v\n%s", commit, err, out)
+			t.Fatalf("taking %s from the history: %v\n%s", earlier.Released, err, out)
 		}
 	}
-	earlier := renderer{helm: helm, chart: filepath.Join(dir, "manifests")}
-	defaults := earlier.mustRender(t, "")
+	released := renderer{helm: helm, chart: filepath.Join(dir, "manifests")}
+	defaults := released.render(t, "")
 	r := record{Defaults: sets.List(defaults.Difference(only(defaults, settingFact))), Effects: map[string]effect{"": {}}}
 	for _, input := range inputs() {
-		facts, err := earlier.render(t, input)
-		if errors.Is(err, errRefused) {
-			continue
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
+		facts := released.render(t, input)
 		r.Effects[input] = effect{Adds: sets.List(facts.Difference(defaults)), Removes: sets.List(defaults.Difference(facts))}
 	}
 	text, err := yaml.Marshal(r)
 	if err == nil {
-		err = os.WriteFile(file, text, 0o644)
+		err = os.WriteFile(recording, text, 0o644)
 	}
 	if err != nil {
 		t.Fatal(err)

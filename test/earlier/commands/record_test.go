@@ -6,16 +6,16 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strings"
 	"testing"
+
+	"github.com/pullpace/pace/test/earlier"
 )
 
-// recordings has a file for each earlier commit.
-const recordings = "testdata/recorded"
+const recording = "testdata/" + earlier.Released + ".json"
 
 var (
-	record  = flag.String("record", "", "record the behaviour of these commits, separated by commas")
-	writeTo = flag.String("write-to", "", "write the behaviour of this tree to a file; -record sets it in the tree of a commit")
+	record  = flag.Bool("record", false, "record the behaviour of the released commit")
+	writeTo = flag.String("write-to", "", "write the behaviour of this tree to a file; -record sets it in the tree of that commit")
 )
 
 func TestRecord(t *testing.T) {
@@ -28,17 +28,15 @@ func TestRecord(t *testing.T) {
 		if err := os.WriteFile(*writeTo, append(text, '\n'), 0o644); err != nil {
 			t.Fatal(err)
 		}
-	case *record != "":
-		for commit := range strings.SplitSeq(*record, ",") {
-			recordCommit(t, commit)
-		}
+	case *record:
+		recordReleased(t)
 	default:
-		t.Skip("no commit is named with -record")
+		t.Skip("-record is not set")
 	}
 }
 
-// recordCommit runs today's cases in a copy of a commit.
-func recordCommit(t *testing.T, commit string) {
+// recordReleased runs today's cases in a copy of the released commit.
+func recordReleased(t *testing.T) {
 	t.Helper()
 	run := func(folder string, command ...string) {
 		cmd := exec.CommandContext(t.Context(), command[0], command[1:]...)
@@ -49,40 +47,31 @@ func recordCommit(t *testing.T, commit string) {
 	}
 	tree := t.TempDir()
 	archive := filepath.Join(t.TempDir(), "tree.tar")
-	run("../../..", "git", "archive", "--output", archive, commit)
+	run("../../..", "git", "archive", "--output", archive, earlier.Released)
 	run(tree, "tar", "-xf", archive)
-	folder := filepath.Join(tree, "test/earlier/commands")
+	folder := filepath.Join(tree, "test/earlier")
 	if err := os.RemoveAll(folder); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.CopyFS(folder, os.DirFS(".")); err != nil {
+	if err := os.CopyFS(folder, os.DirFS("..")); err != nil {
 		t.Fatal(err)
 	}
-	file, err := filepath.Abs(filepath.Join(recordings, commit+".json"))
+	file, err := filepath.Abs(recording)
 	if err != nil {
 		t.Fatal(err)
 	}
-	run(folder, "go", "test", "-vet=off", "-run", "^TestRecord$", "-write-to", file)
+	run(folder, "go", "test", "-vet=off", "./commands", "-run", "^TestRecord$", "-write-to", file)
 }
 
-// readRecordings returns the behaviour of each earlier commit.
-func readRecordings(t *testing.T) map[string]behaviour {
+func readRecording(t *testing.T) behaviour {
 	t.Helper()
-	files, err := filepath.Glob(filepath.Join(recordings, "*.json"))
-	if err != nil || len(files) == 0 {
-		t.Fatalf("%s has no recording: %v", recordings, err)
+	text, err := os.ReadFile(recording)
+	if err != nil {
+		t.Fatal(err)
 	}
-	earlier := map[string]behaviour{}
-	for _, file := range files {
-		text, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		var b behaviour
-		if err := json.Unmarshal(text, &b); err != nil {
-			t.Fatalf("%s: %v", file, err)
-		}
-		earlier[strings.TrimSuffix(filepath.Base(file), ".json")] = b
+	var released behaviour
+	if err := json.Unmarshal(text, &released); err != nil {
+		t.Fatalf("%s: %v", recording, err)
 	}
-	return earlier
+	return released
 }

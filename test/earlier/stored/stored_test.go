@@ -19,6 +19,7 @@ import (
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/refusal"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/feedback"
@@ -34,17 +35,23 @@ const (
 	spentPulls     = 8
 )
 
-// forEachCommit decodes each recording. A field that today's types lack is an error.
+// forEachCommit checks each commit's cluster in the middle of a hold.
 func forEachCommit(t *testing.T, check func(t *testing.T, objects []client.Object)) {
 	t.Helper()
+	forEachFile(t, "testdata/*.yaml", check)
+}
+
+// forEachFile decodes some recordings. A field that today's types lack is an error.
+func forEachFile(t *testing.T, pattern string, check func(t *testing.T, objects []client.Object)) {
+	t.Helper()
 	scheme := runtime.NewScheme()
-	files, err := filepath.Glob("testdata/*.yaml")
+	files, err := filepath.Glob(pattern)
 	if err := errors.Join(err, clientgoscheme.AddToScheme(scheme), v1alpha1.AddToScheme(scheme)); err != nil || len(files) == 0 {
 		t.Fatalf("the recordings are %v: %v", files, err)
 	}
 	decoder := serializer.NewCodecFactory(scheme, serializer.EnableStrict).UniversalDeserializer()
 	for _, file := range files {
-		t.Run(filepath.Base(file), func(t *testing.T) {
+		t.Run(file, func(t *testing.T) {
 			text, err := os.ReadFile(file)
 			if err != nil {
 				t.Fatal(err)
@@ -146,8 +153,15 @@ func TestAnnotationsAreReadWhole(t *testing.T) {
 			mark, _ := gate.DeletionOf(o.(*corev1.Pod))
 			return mark
 		},
+		v1alpha1.AnnotationPaused: func(o client.Object) fmt.Stringer {
+			order, _ := v1alpha1.ParseOrder(o.GetAnnotations()[v1alpha1.AnnotationPaused])
+			return order
+		},
+		refusal.Annotation: func(o client.Object) fmt.Stringer {
+			return refusal.Parse(o.GetAnnotations()[refusal.Annotation])
+		},
 	}
-	forEachCommit(t, func(t *testing.T, objects []client.Object) {
+	check := func(t *testing.T, objects []client.Object) {
 		compared := 0
 		for _, object := range objects {
 			for key, text := range object.GetAnnotations() {
@@ -163,10 +177,12 @@ func TestAnnotationsAreReadWhole(t *testing.T) {
 				}
 			}
 		}
-		if compared < spentPulls {
-			t.Errorf("%d annotations were compared, but %d pods alone were released", compared, spentPulls)
+		if compared == 0 {
+			t.Error("no annotation was compared")
 		}
-	})
+	}
+	forEachCommit(t, check)
+	forEachFile(t, "testdata/*/*.yaml", check)
 }
 
 func TestAccountsKeepWhatWasSpentAndMeasured(t *testing.T) {

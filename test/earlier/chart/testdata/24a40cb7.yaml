@@ -10,6 +10,7 @@ defaults:
 - object ClusterRole/pacer-registries
 - object ClusterRole/pacer-replacements
 - object ClusterRole/pacer-rollouts
+- object ClusterRole/pacer-selectors
 - object ClusterRoleBinding/pace-view
 - object ClusterRoleBinding/pacer
 - object ClusterRoleBinding/pacer-evictions
@@ -18,6 +19,7 @@ defaults:
 - object ClusterRoleBinding/pacer-registries
 - object ClusterRoleBinding/pacer-replacements
 - object ClusterRoleBinding/pacer-rollouts
+- object ClusterRoleBinding/pacer-selectors
 - object CustomResourceDefinition/pacepolicies.pullpace.dev
 - object CustomResourceDefinition/prepulls.pullpace.dev
 - object CustomResourceDefinition/pullbudgets.pullpace.dev
@@ -40,11 +42,13 @@ defaults:
 - object ServiceAccount/pacer-failsafe
 - object ServiceAccount/pacer-probe
 - object ValidatingAdmissionPolicy/pacer-creates
+- object ValidatingAdmissionPolicy/pacer-failing-holds
 - object ValidatingAdmissionPolicy/pacer-own-namespace
 - object ValidatingAdmissionPolicy/pacer-prepulls
 - object ValidatingAdmissionPolicy/pacer-replacements
 - object ValidatingAdmissionPolicy/pacer-updates
 - object ValidatingAdmissionPolicyBinding/pacer-creates
+- object ValidatingAdmissionPolicyBinding/pacer-failing-holds
 - object ValidatingAdmissionPolicyBinding/pacer-own-namespace
 - object ValidatingAdmissionPolicyBinding/pacer-prepulls
 - object ValidatingAdmissionPolicyBinding/pacer-replacements
@@ -130,6 +134,7 @@ defaults:
 - permission ServiceAccount/pacer may get rollouts.argoproj.io
 - permission ServiceAccount/pacer may get statefulsets.apps
 - permission ServiceAccount/pacer may list analysisruns.argoproj.io
+- permission ServiceAccount/pacer may list cronjobs.batch
 - permission ServiceAccount/pacer may list daemonsets.apps
 - permission ServiceAccount/pacer may list deployments.apps
 - permission ServiceAccount/pacer may list events
@@ -140,12 +145,15 @@ defaults:
 - permission ServiceAccount/pacer may list nodepools.karpenter.sh
 - permission ServiceAccount/pacer may list nodes
 - permission ServiceAccount/pacer may list pacepolicies.pullpace.dev
+- permission ServiceAccount/pacer may list poddisruptionbudgets.policy
 - permission ServiceAccount/pacer may list pods
 - permission ServiceAccount/pacer may list prepulls.pullpace.dev
 - permission ServiceAccount/pacer may list pullbudgets.pullpace.dev
 - permission ServiceAccount/pacer may list replicasets.apps
 - permission ServiceAccount/pacer may list resourcequotas
 - permission ServiceAccount/pacer may list rollouts.argoproj.io
+- permission ServiceAccount/pacer may list services
+- permission ServiceAccount/pacer may list statefulsets.apps
 - permission ServiceAccount/pacer may patch deployments.apps
 - permission ServiceAccount/pacer may patch events
 - permission ServiceAccount/pacer may patch events.events.k8s.io
@@ -178,6 +186,7 @@ defaults:
 - permission ServiceAccount/pacer may watch pullbudgets.pullpace.dev
 - permission ServiceAccount/pacer may watch replicasets.apps
 - permission ServiceAccount/pacer may watch rollouts.argoproj.io
+- permission ServiceAccount/pacer may watch statefulsets.apps
 - permission ServiceAccount/pacer-failsafe in pullpace-system may create leases.coordination.k8s.io
 - permission ServiceAccount/pacer-failsafe in pullpace-system may get leases.coordination.k8s.io
   pullpace-failsafe
@@ -189,6 +198,7 @@ defaults:
 - permission ServiceAccount/pacer-failsafe may create events.events.k8s.io
 - permission ServiceAccount/pacer-failsafe may delete pods
 - permission ServiceAccount/pacer-failsafe may get deployments.apps
+- permission ServiceAccount/pacer-failsafe may get deployments.apps pacer-failsafe
 - permission ServiceAccount/pacer-failsafe may get jobs.batch
 - permission ServiceAccount/pacer-failsafe may get nodes
 - permission ServiceAccount/pacer-failsafe may get pods
@@ -202,6 +212,7 @@ defaults:
 - permission ServiceAccount/pacer-failsafe may patch jobs.batch
 - permission ServiceAccount/pacer-failsafe may patch nodes
 - permission ServiceAccount/pacer-failsafe may patch pods
+- permission ServiceAccount/pacer-failsafe may patch pods/status
 - permission ServiceAccount/pacer-failsafe may watch deployments.apps
 - permission ServiceAccount/pacer-failsafe may watch jobs.batch
 - permission ServiceAccount/pacer-failsafe may watch nodes
@@ -217,10 +228,14 @@ effects:
     - setting Deployment/pacer .metadata.annotations.pullpace.dev/budgets="none"
     removes:
     - object ClusterRole/pacer-registries
+    - object ClusterRole/pacer-selectors
     - object ClusterRoleBinding/pacer-registries
+    - object ClusterRoleBinding/pacer-selectors
     - object Namespace/pullpace-system
     - permission ServiceAccount/pacer may create pullbudgets.pullpace.dev
     - permission ServiceAccount/pacer may delete pullbudgets.pullpace.dev
+    - permission ServiceAccount/pacer may list poddisruptionbudgets.policy
+    - permission ServiceAccount/pacer may list services
     - setting Namespace/pullpace-system .metadata.annotations.argocd.argoproj.io/compare-options="IgnoreExtraneous"
     - setting Namespace/pullpace-system .metadata.annotations.argocd.argoproj.io/sync-options="Prune=false"
     - setting Namespace/pullpace-system .metadata.labels.app.kubernetes.io/part-of="pullpace"
@@ -229,6 +244,14 @@ effects:
     - setting Namespace/pullpace-system .metadata.labels.pod-security.kubernetes.io/warn="restricted"
     - setting Namespace/pullpace-system .metadata.labels.pullpace.dev/pace="proof"
     - setting Namespace/pullpace-system is kept
+  --set argoRollouts=true:
+    adds:
+    - object ClusterAnalysisTemplate/pull-budget
+    - object ClusterAnalysisTemplate/pull-budget-dry-run
+    - object ClusterAnalysisTemplate/pull-health
+    - object ClusterRole/pacer-rollouts-act
+    - object ClusterRoleBinding/pacer-rollouts-act
+    - permission ServiceAccount/pacer may patch rollouts/status.argoproj.io
   --set controller.replicas=3,controller.resources.limits.memory=2Gi,controller.pod.nodeSelector.pool=infra:
     adds:
     - setting Deployment/pacer .spec.replicas="3"
@@ -238,7 +261,7 @@ effects:
     - setting Deployment/pacer .spec.replicas="2"
     - setting Deployment/pacer .spec.template.spec.containers[pacer].resources.limits.memory="1Gi"
     - setting Deployment/pacer .spec.template.spec.containers[pacer].resources.requests.cpu="50m"
-    - setting Deployment/pacer .spec.template.spec.containers[pacer].resources.requests.memory="64Mi"
+    - setting Deployment/pacer .spec.template.spec.containers[pacer].resources.requests.memory="128Mi"
   --set controller.verbosity=2,controller.podLabels.team=infra,controller.podAnnotations.a=b,controller.ports.metrics=9402:
     adds:
     - setting Deployment/pacer .spec.template.metadata.annotations.a="b"
@@ -293,13 +316,17 @@ effects:
     - object ClusterRole/pacer-evictions
     - object ClusterRole/pacer-registries
     - object ClusterRole/pacer-replacements
+    - object ClusterRole/pacer-selectors
     - object ClusterRoleBinding/pacer-evictions
     - object ClusterRoleBinding/pacer-registries
     - object ClusterRoleBinding/pacer-replacements
+    - object ClusterRoleBinding/pacer-selectors
     - object Namespace/pullpace-system
     - permission ServiceAccount/pacer may create pods/eviction
     - permission ServiceAccount/pacer may create pullbudgets.pullpace.dev
     - permission ServiceAccount/pacer may delete pullbudgets.pullpace.dev
+    - permission ServiceAccount/pacer may list poddisruptionbudgets.policy
+    - permission ServiceAccount/pacer may list services
     - permission ServiceAccount/pacer-failsafe may delete pods
     - setting Namespace/pullpace-system .metadata.annotations.argocd.argoproj.io/compare-options="IgnoreExtraneous"
     - setting Namespace/pullpace-system .metadata.annotations.argocd.argoproj.io/sync-options="Prune=false"
@@ -350,10 +377,14 @@ effects:
     - setting PacePolicy/default is kept
     removes:
     - object ClusterRole/pacer-registries
+    - object ClusterRole/pacer-selectors
     - object ClusterRoleBinding/pacer-registries
+    - object ClusterRoleBinding/pacer-selectors
     - object Namespace/pullpace-system
     - permission ServiceAccount/pacer may create pullbudgets.pullpace.dev
     - permission ServiceAccount/pacer may delete pullbudgets.pullpace.dev
+    - permission ServiceAccount/pacer may list poddisruptionbudgets.policy
+    - permission ServiceAccount/pacer may list services
     - setting Namespace/pullpace-system .metadata.annotations.argocd.argoproj.io/compare-options="IgnoreExtraneous"
     - setting Namespace/pullpace-system .metadata.annotations.argocd.argoproj.io/sync-options="Prune=false"
     - setting Namespace/pullpace-system .metadata.labels.app.kubernetes.io/part-of="pullpace"
@@ -375,7 +406,7 @@ effects:
     - setting PacePolicy/default .spec.mode="Enforce"
     - setting PacePolicy/default .spec.nodes.hold="true"
     - setting PacePolicy/default .spec.placement.rebalance="true"
-    - setting PacePolicy/default .spec.placement.spareCopies="true"
+    - setting PacePolicy/default .spec.pullFirst.rollouts="Always"
     - setting PacePolicy/default is kept
   --set mode=Shadow:
     adds:
@@ -384,7 +415,7 @@ effects:
     - setting PacePolicy/default .metadata.annotations.argocd.argoproj.io/sync-options="Prune=false"
     - setting PacePolicy/default .spec.mode="Shadow"
     - setting PacePolicy/default .spec.placement.rebalance="true"
-    - setting PacePolicy/default .spec.placement.spareCopies="true"
+    - setting PacePolicy/default .spec.pullFirst.rollouts="Always"
     - setting PacePolicy/default is kept
   --set monitoring.podMonitors=true,metrics.secure=true,metrics.tokenSecret=scrape:
     adds:
@@ -462,10 +493,14 @@ effects:
     - setting Deployment/pacer .metadata.annotations.pullpace.dev/budgets="none"
     removes:
     - object ClusterRole/pacer-registries
+    - object ClusterRole/pacer-selectors
     - object ClusterRoleBinding/pacer-registries
+    - object ClusterRoleBinding/pacer-selectors
     - object Namespace/pullpace-system
     - permission ServiceAccount/pacer may create pullbudgets.pullpace.dev
     - permission ServiceAccount/pacer may delete pullbudgets.pullpace.dev
+    - permission ServiceAccount/pacer may list poddisruptionbudgets.policy
+    - permission ServiceAccount/pacer may list services
     - setting Namespace/pullpace-system .metadata.annotations.argocd.argoproj.io/compare-options="IgnoreExtraneous"
     - setting Namespace/pullpace-system .metadata.annotations.argocd.argoproj.io/sync-options="Prune=false"
     - setting Namespace/pullpace-system .metadata.labels.app.kubernetes.io/part-of="pullpace"
@@ -481,6 +516,56 @@ effects:
     - permission ServiceAccount/pacer may patch nodepools.karpenter.sh
     - permission ServiceAccount/pacer may patch nodes
     - permission ServiceAccount/pacer may patch nodes/status
+  --set pacing=false:
+    adds:
+    - setting Deployment/pacer .spec.template.spec.containers[pacer].args[]="--without-pacing"
+    - setting Deployment/pacer-failsafe .spec.template.spec.containers[failsafe].args[]="--without-pacing"
+    removes:
+    - object ClusterRole/pacer-rollouts
+    - object ClusterRoleBinding/pacer-rollouts
+    - object CustomResourceDefinition/prepulls.pullpace.dev
+    - permission ServiceAccount/pacer may create prepulls.pullpace.dev
+    - permission ServiceAccount/pacer may delete prepulls.pullpace.dev
+    - permission ServiceAccount/pacer may get analysisruns.argoproj.io
+    - permission ServiceAccount/pacer may get configmaps cluster-autoscaler-status
+    - permission ServiceAccount/pacer may get jobs.batch
+    - permission ServiceAccount/pacer may get nodepools.karpenter.sh
+    - permission ServiceAccount/pacer may get prepulls.pullpace.dev
+    - permission ServiceAccount/pacer may get rollouts.argoproj.io
+    - permission ServiceAccount/pacer may list analysisruns.argoproj.io
+    - permission ServiceAccount/pacer may list jobs.batch
+    - permission ServiceAccount/pacer may list nodeclaims.karpenter.sh
+    - permission ServiceAccount/pacer may list nodepools.karpenter.sh
+    - permission ServiceAccount/pacer may list prepulls.pullpace.dev
+    - permission ServiceAccount/pacer may list resourcequotas
+    - permission ServiceAccount/pacer may list rollouts.argoproj.io
+    - permission ServiceAccount/pacer may patch deployments.apps
+    - permission ServiceAccount/pacer may patch jobs.batch
+    - permission ServiceAccount/pacer may patch prepulls/status.pullpace.dev
+    - permission ServiceAccount/pacer may watch analysisruns.argoproj.io
+    - permission ServiceAccount/pacer may watch jobs.batch
+    - permission ServiceAccount/pacer may watch nodeclaims.karpenter.sh
+    - permission ServiceAccount/pacer may watch nodepools.karpenter.sh
+    - permission ServiceAccount/pacer may watch prepulls.pullpace.dev
+    - permission ServiceAccount/pacer may watch rollouts.argoproj.io
+    - permission ServiceAccount/pacer-failsafe may get deployments.apps
+    - permission ServiceAccount/pacer-failsafe may get jobs.batch
+    - permission ServiceAccount/pacer-failsafe may get nodes
+    - permission ServiceAccount/pacer-failsafe may list deployments.apps
+    - permission ServiceAccount/pacer-failsafe may list jobs.batch
+    - permission ServiceAccount/pacer-failsafe may list nodes
+    - permission ServiceAccount/pacer-failsafe may patch deployments.apps
+    - permission ServiceAccount/pacer-failsafe may patch jobs.batch
+    - permission ServiceAccount/pacer-failsafe may patch nodes
+    - permission ServiceAccount/pacer-failsafe may watch deployments.apps
+    - permission ServiceAccount/pacer-failsafe may watch jobs.batch
+    - permission ServiceAccount/pacer-failsafe may watch nodes
+    - setting CustomResourceDefinition/prepulls.pullpace.dev is kept
+  --set pauseDisruption=true:
+    adds:
+    - object ClusterRole/pacer-disruption
+    - object ClusterRoleBinding/pacer-disruption
+    - permission ServiceAccount/pacer may patch nodepools.karpenter.sh
   --set policy.mode=Enforce,mode=Shadow --is-upgrade:
     adds:
     - object PacePolicy/default
@@ -493,10 +578,14 @@ effects:
     - setting PacePolicy/default is kept
     removes:
     - object ClusterRole/pacer-registries
+    - object ClusterRole/pacer-selectors
     - object ClusterRoleBinding/pacer-registries
+    - object ClusterRoleBinding/pacer-selectors
     - object Namespace/pullpace-system
     - permission ServiceAccount/pacer may create pullbudgets.pullpace.dev
     - permission ServiceAccount/pacer may delete pullbudgets.pullpace.dev
+    - permission ServiceAccount/pacer may list poddisruptionbudgets.policy
+    - permission ServiceAccount/pacer may list services
     - setting Namespace/pullpace-system .metadata.annotations.argocd.argoproj.io/compare-options="IgnoreExtraneous"
     - setting Namespace/pullpace-system .metadata.annotations.argocd.argoproj.io/sync-options="Prune=false"
     - setting Namespace/pullpace-system .metadata.labels.app.kubernetes.io/part-of="pullpace"
@@ -505,6 +594,25 @@ effects:
     - setting Namespace/pullpace-system .metadata.labels.pod-security.kubernetes.io/warn="restricted"
     - setting Namespace/pullpace-system .metadata.labels.pullpace.dev/pace="proof"
     - setting Namespace/pullpace-system is kept
+  --set policy.mode=Enforce,policy.placement.rebalance=true,policy.placement.spareCopies=true:
+    adds:
+    - object PacePolicy/default
+    - setting PacePolicy/default .metadata.annotations.argocd.argoproj.io/compare-options="IgnoreExtraneous"
+    - setting PacePolicy/default .metadata.annotations.argocd.argoproj.io/sync-options="Prune=false"
+    - setting PacePolicy/default .spec.mode="Enforce"
+    - setting PacePolicy/default .spec.placement.rebalance="true"
+    - setting PacePolicy/default .spec.placement.spareCopies="true"
+    - setting PacePolicy/default .spec.pullFirst.rollouts="Always"
+    - setting PacePolicy/default is kept
+  --set policy.mode=Enforce,policy.pullFirst.rollouts=WhenAtRisk:
+    adds:
+    - object PacePolicy/default
+    - setting PacePolicy/default .metadata.annotations.argocd.argoproj.io/compare-options="IgnoreExtraneous"
+    - setting PacePolicy/default .metadata.annotations.argocd.argoproj.io/sync-options="Prune=false"
+    - setting PacePolicy/default .spec.mode="Enforce"
+    - setting PacePolicy/default .spec.placement.rebalance="true"
+    - setting PacePolicy/default .spec.pullFirst.rollouts="WhenAtRisk"
+    - setting PacePolicy/default is kept
   --set policy.mode=Off,policy.maxHold=1h,policy.placement.rebalance=false:
     adds:
     - object PacePolicy/default
@@ -513,22 +621,26 @@ effects:
     - setting PacePolicy/default .spec.maxHold="1h"
     - setting PacePolicy/default .spec.mode="Off"
     - setting PacePolicy/default .spec.placement.rebalance="false"
-    - setting PacePolicy/default .spec.placement.spareCopies="true"
+    - setting PacePolicy/default .spec.pullFirst.rollouts="Always"
     - setting PacePolicy/default is kept
   --set prePulls=false:
     removes:
     - object ClusterRole/pacer-prepulls
     - object ClusterRole/pacer-replacements
+    - object ClusterRole/pacer-selectors
     - object ClusterRoleBinding/pacer-prepulls
     - object ClusterRoleBinding/pacer-replacements
+    - object ClusterRoleBinding/pacer-selectors
     - permission ServiceAccount/pacer may create pods
     - permission ServiceAccount/pacer may create prepulls.pullpace.dev
     - permission ServiceAccount/pacer may delete pods
     - permission ServiceAccount/pacer may delete prepulls.pullpace.dev
     - permission ServiceAccount/pacer may get prepulls.pullpace.dev
     - permission ServiceAccount/pacer may get statefulsets.apps
+    - permission ServiceAccount/pacer may list poddisruptionbudgets.policy
     - permission ServiceAccount/pacer may list prepulls.pullpace.dev
     - permission ServiceAccount/pacer may list resourcequotas
+    - permission ServiceAccount/pacer may list services
     - permission ServiceAccount/pacer may patch prepulls/status.pullpace.dev
     - permission ServiceAccount/pacer may watch prepulls.pullpace.dev
     - permission ServiceAccount/pacer-failsafe may delete pods
@@ -538,10 +650,14 @@ effects:
     - setting Deployment/pacer .metadata.annotations.pullpace.dev/budgets="none"
     removes:
     - object ClusterRole/pacer-registries
+    - object ClusterRole/pacer-selectors
     - object ClusterRoleBinding/pacer-registries
+    - object ClusterRoleBinding/pacer-selectors
     - object Namespace/pullpace-system
     - permission ServiceAccount/pacer may create pullbudgets.pullpace.dev
     - permission ServiceAccount/pacer may delete pullbudgets.pullpace.dev
+    - permission ServiceAccount/pacer may list poddisruptionbudgets.policy
+    - permission ServiceAccount/pacer may list services
     - setting Namespace/pullpace-system .metadata.annotations.argocd.argoproj.io/compare-options="IgnoreExtraneous"
     - setting Namespace/pullpace-system .metadata.annotations.argocd.argoproj.io/sync-options="Prune=false"
     - setting Namespace/pullpace-system .metadata.labels.app.kubernetes.io/part-of="pullpace"
@@ -550,6 +666,9 @@ effects:
     - setting Namespace/pullpace-system .metadata.labels.pod-security.kubernetes.io/warn="restricted"
     - setting Namespace/pullpace-system .metadata.labels.pullpace.dev/pace="proof"
     - setting Namespace/pullpace-system is kept
+  --set pullFirstKubeSystem=true:
+    adds:
+    - setting Deployment/pacer .spec.template.spec.containers[pacer].args[]="--pull-first-kube-system"
   --set rbac.viewers=null: {}
   --set rbac.viewers[0].kind=Group,rbac.viewers[0].name=platform:
     adds:
@@ -606,10 +725,14 @@ effects:
     - setting Deployment/pacer .metadata.annotations.pullpace.dev/budgets="none"
     removes:
     - object ClusterRole/pacer-registries
+    - object ClusterRole/pacer-selectors
     - object ClusterRoleBinding/pacer-registries
+    - object ClusterRoleBinding/pacer-selectors
     - object Namespace/pullpace-system
     - permission ServiceAccount/pacer may create pullbudgets.pullpace.dev
     - permission ServiceAccount/pacer may delete pullbudgets.pullpace.dev
+    - permission ServiceAccount/pacer may list poddisruptionbudgets.policy
+    - permission ServiceAccount/pacer may list services
     - setting Namespace/pullpace-system .metadata.annotations.argocd.argoproj.io/compare-options="IgnoreExtraneous"
     - setting Namespace/pullpace-system .metadata.annotations.argocd.argoproj.io/sync-options="Prune=false"
     - setting Namespace/pullpace-system .metadata.labels.app.kubernetes.io/part-of="pullpace"
@@ -620,7 +743,34 @@ effects:
     - setting Namespace/pullpace-system is kept
   --set registries=true --is-upgrade:
     removes:
+    - object ClusterRole/pacer-selectors
+    - object ClusterRoleBinding/pacer-selectors
     - object Namespace/pullpace-system
+    - permission ServiceAccount/pacer may list poddisruptionbudgets.policy
+    - permission ServiceAccount/pacer may list services
+    - setting Namespace/pullpace-system .metadata.annotations.argocd.argoproj.io/compare-options="IgnoreExtraneous"
+    - setting Namespace/pullpace-system .metadata.annotations.argocd.argoproj.io/sync-options="Prune=false"
+    - setting Namespace/pullpace-system .metadata.labels.app.kubernetes.io/part-of="pullpace"
+    - setting Namespace/pullpace-system .metadata.labels.pod-security.kubernetes.io/audit="restricted"
+    - setting Namespace/pullpace-system .metadata.labels.pod-security.kubernetes.io/enforce="restricted"
+    - setting Namespace/pullpace-system .metadata.labels.pod-security.kubernetes.io/warn="restricted"
+    - setting Namespace/pullpace-system .metadata.labels.pullpace.dev/pace="proof"
+    - setting Namespace/pullpace-system is kept
+  --set selectors=false:
+    removes:
+    - object ClusterRole/pacer-selectors
+    - object ClusterRoleBinding/pacer-selectors
+    - permission ServiceAccount/pacer may list poddisruptionbudgets.policy
+    - permission ServiceAccount/pacer may list services
+  --set selectors=true --is-upgrade:
+    adds:
+    - setting Deployment/pacer .metadata.annotations.pullpace.dev/budgets="none"
+    removes:
+    - object ClusterRole/pacer-registries
+    - object ClusterRoleBinding/pacer-registries
+    - object Namespace/pullpace-system
+    - permission ServiceAccount/pacer may create pullbudgets.pullpace.dev
+    - permission ServiceAccount/pacer may delete pullbudgets.pullpace.dev
     - setting Namespace/pullpace-system .metadata.annotations.argocd.argoproj.io/compare-options="IgnoreExtraneous"
     - setting Namespace/pullpace-system .metadata.annotations.argocd.argoproj.io/sync-options="Prune=false"
     - setting Namespace/pullpace-system .metadata.labels.app.kubernetes.io/part-of="pullpace"
