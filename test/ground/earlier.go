@@ -86,10 +86,15 @@ func SourceAt(ctx context.Context, commit, dir string) (release.Tree, error) {
 // Install installs the earlier version with its own plugin. It writes no PullBudgets unless the flags say so.
 func (e Earlier) Install(ctx context.Context, g *Ground, flags ...string) error {
 	args := append([]string{"install", "--image", e.Image, "--budgets", "none"}, flags...)
-	cmd := exec.CommandContext(ctx, e.Plugin, args...)
-	cmd.Env = append(os.Environ(), "KUBECONFIG="+g.Cluster.Kubeconfig(), g.cacheVariable())
-	if out := run(cmd, args, nil); out.Code != 0 {
+	if out := e.Run(ctx, g, args...); out.Code != 0 {
 		return fmt.Errorf("installing %s: %s", e.Version, out)
 	}
 	return nil
+}
+
+// Run runs the plugin of the earlier version against the cluster.
+func (e Earlier) Run(ctx context.Context, g *Ground, args ...string) Result {
+	cmd := exec.CommandContext(ctx, e.Plugin, args...)
+	cmd.Env = append(os.Environ(), "KUBECONFIG="+g.Cluster.Kubeconfig(), g.cacheVariable())
+	return run(cmd, args, nil)
 }

@@ -200,20 +200,15 @@ func installationPlans() []stage.Plan {
 }
 
 func upgradePlans() []stage.Plan {
-	const oldest, newest = stage.OldestCommit, stage.NewestCommit
+	const released = stage.ReleasedCommit
 	return slices.Concat(
 		usualCluster().Alone("it upgrades Pace",
 			stage.NewCase("upgraded-mid-hold", stage.Options{}, upgraded).Nightly(),
-			stage.UpgradeCase("back-and-forth", oldest, spent(), backAndForth).Nightly(),
-		),
-		emptyCluster(stage.Nodes).Alone("it upgrades Pace",
-			stage.UpgradeCase("from-"+oldest+"-with-budgets", oldest, anIncident, upgradedWithBudgets).Nightly(),
+			stage.UpgradeCase("back-and-forth", released, spent(), backAndForth).Nightly(),
 		),
 		emptyCluster(2).Alone("it upgrades Pace",
-			stage.UpgradeCase("from-"+oldest, oldest, spentWithoutBudget(), upgradedByPlugin).Nightly(),
-			stage.UpgradeCase("from-"+oldest+"-with-helm", oldest, spentWithoutBudget(), upgradedByHelm).Nightly(),
-			stage.UpgradeCase("from-"+newest+"-with-helm", newest, spentWithoutBudget(), upgradedWithItsPolicy).Nightly(),
-			stage.UpgradeCase("from-"+newest+"-with-node-holds", newest, stage.Options{NoBudget: true}, keepsNodeHolds).Nightly(),
+			stage.UpgradeCase("from-"+released+"-with-helm", released, spentWithoutBudget(), upgradedWithItsPolicy).Nightly(),
+			stage.UpgradeCase("from-"+released+"-with-node-holds", released, stage.Options{NoBudget: true}, keepsNodeHolds).Nightly(),
 		),
 	)
 }

@@ -16,7 +16,6 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/e2e/suite"
-	"github.com/pullpace/pace/test/ground"
 	"github.com/pullpace/pace/test/registry"
 	"github.com/pullpace/pace/test/registry/dialect"
 	"github.com/pullpace/pace/test/registry/limit"
@@ -105,35 +104,6 @@ func incidentWithHelm(ctx context.Context, s *stage.Stage, r *suite.Report) erro
 			return err
 		}
 		return n.useLaterRegistry(ctx)
-	})
-}
-
-// upgradedWithBudgets upgrades while pods wait for the PullBudget that the earlier
-// install wrote. They must go on waiting, and start without a refusal. A registry that comes later must be found.
-func upgradedWithBudgets(ctx context.Context, s *stage.Stage, earlier ground.Earlier, r *suite.Report) error {
-	return asNewcomer(ctx, s, r, func(n newcomer) error {
-		if err := errors.Join(s.Deploy(ctx, "runs", 1), s.Await(ctx, "runs")); err != nil {
-			return err
-		}
-		s.Host.Spend(s.Identity(), s.Options.Limit-1)
-		if err := earlier.Install(ctx, s.Ground, "--enforce", "--budgets", "write", "--ca-bundle", n.authority); err != nil {
-			return err
-		}
-		if err := s.Says(ctx, 0, []string{"OK"}, "get", "pullbudget", s.Host.Name(), "-o", "jsonpath={.status.accounts[0].grade}"); err != nil {
-			return err
-		}
-		if err := errors.Join(s.Deploy(ctx, "waits", stage.Nodes), awaitHeld(ctx, s, "waits", stage.Nodes)); err != nil {
-			return err
-		}
-		if err := errors.Join(n.install(ctx, nil, "wrote 0 PullBudgets"), s.AwaitVersion(ctx, "dev"), n.useLaterRegistry(ctx)); err != nil {
-			return err
-		}
-		pods, err := s.Pods(ctx, "waits")
-		if held := stage.Count(pods, stage.Held); err != nil || held != stage.Nodes {
-			return errors.Join(err, fmt.Errorf("%d of %d pods still wait after the upgrade", held, stage.Nodes))
-		}
-		s.Host.SetLimit(0, 10*stage.Limit)
-		return errors.Join(s.Await(ctx, "waits"), s.CheckNoneRefused())
 	})
 }
 

@@ -133,41 +133,6 @@ func holdAService(ctx context.Context, s *stage.Stage) error {
 	return awaitHeld(ctx, s, "waits", stage.Nodes)
 }
 
-// upgradedByPlugin installs a commit with its own plugin, and runs the plugin of today without a mode.
-func upgradedByPlugin(ctx context.Context, s *stage.Stage, earlier ground.Earlier, _ *suite.Report) error {
-	return thenUninstall(ctx, s, func(string) error {
-		if err := earlier.Install(ctx, s.Ground); err != nil {
-			return err
-		}
-		return upgradeLosesNothing(ctx, s, func() error { return s.Install(ctx) })
-	})
-}
-
-// upgradedByHelm upgrades with the values of the installation, whose mode is out of date. Then the release adopts the
-// policy as docs/upgrade-pace.md says, and changes its mode. The earlier chart must be one that creates the policy with a
-// hook, so that no release owns it.
-func upgradedByHelm(ctx context.Context, s *stage.Stage, earlier ground.Earlier, _ *suite.Report) error {
-	return thenUninstall(ctx, s, func(chart string) error {
-		if err := helmRelease(ctx, s, earlier.Chart, earlier.Image, "--set", "mode=Shadow").Tells(0); err != nil {
-			return err
-		}
-		upgrade := func(flags ...string) error { return helmRelease(ctx, s, chart, s.Ground.Image(), flags...).Tells(0) }
-		err := upgradeLosesNothing(ctx, s,
-			func() error { return upgrade("--reuse-values") },
-			func() error {
-				return upgrade("--take-ownership", "--set", "policy.mode=Enforce,policy.placement.rebalance=false")
-			})
-		if err != nil {
-			return err
-		}
-		flags := []string{"--reuse-values", "--set", "policy.mode=Shadow"}
-		if isHelm4(ctx, s) {
-			flags = append(flags, "--force-conflicts") // kubectl has written the mode too
-		}
-		return errors.Join(upgrade(flags...), checkMode(ctx, s, v1alpha1.Shadow))
-	})
-}
-
 // upgradedWithItsPolicy upgrades a release that owns its policy: first with the values that Helm has stored, and then
 // with the defaults of today's chart.
 func upgradedWithItsPolicy(ctx context.Context, s *stage.Stage, earlier ground.Earlier, _ *suite.Report) error {

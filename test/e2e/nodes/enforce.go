@@ -33,7 +33,7 @@ func EnforcePlans() []stage.Plan {
 			needsClusterAutoscaler(newCase("autoscaler-later", notOptedIn, autoscalerLater)).Nightly().Measured(),
 		),
 		withoutPace().Alone("it upgrades Pace",
-			stage.UpgradeCase("from-"+stage.NewestCommit+"-mid-hold", stage.NewestCommit, stage.Options{NoBudget: true}, upgradedMidHold),
+			stage.UpgradeCase("from-"+stage.ReleasedCommit+"-mid-hold", stage.ReleasedCommit, stage.Options{NoBudget: true}, upgradedMidHold),
 		),
 	)
 }

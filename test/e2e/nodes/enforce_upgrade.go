@@ -79,8 +79,8 @@ func upgradedMidHold(ctx context.Context, s *stage.Stage, earlier ground.Earlier
 }
 
 // installEarlier installs a version with node holds.
-func installEarlier(ctx context.Context, s *stage.Stage, earlier ground.Earlier) error {
-	if err := earlier.Install(ctx, s.Ground, "--enforce", "--node-waves"); err != nil {
+func installEarlier(ctx context.Context, s *stage.Stage, earlier ground.Earlier, flags ...string) error {
+	if err := earlier.Install(ctx, s.Ground, append(flags, "--enforce", "--node-waves")...); err != nil {
 		return err
 	}
 	s.FavourControllers(ctx)

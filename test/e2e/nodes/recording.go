@@ -8,12 +8,12 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
@@ -25,29 +25,30 @@ import (
 	"github.com/pullpace/pace/test/ground"
 )
 
-// recordings is the folder with the stored objects of each earlier commit.
-const recordings = "test/earlier/stored/testdata"
-
-// RecordingPlans has a case for each commit whose stored objects are tested. It runs that commit, and writes them into the repository.
+// RecordingPlans has the cases that run the released commit, and write what it stores into test/earlier.
 func RecordingPlans() []stage.Plan {
-	var cases []stage.Case
-	for _, commit := range []string{"715aefe1", "4e9af97f", "b3f96ffe", "b80d9640", "387acc70", "89eb67c1", stage.NewestCommit} {
-		record := func(ctx context.Context, s *stage.Stage, earlier ground.Earlier, _ *suite.Report) error {
-			if err := installEarlier(ctx, s, earlier); err != nil {
-				return err
-			}
-			if err := holdOneOfEachKind(ctx, s); err != nil {
-				return err
-			}
-			return writeStored(ctx, s, commit)
-		}
-		cases = append(cases, stage.UpgradeCase("at-"+commit, commit, stage.Options{NoBudget: true}, record))
-	}
-	return withoutPace().Alone("it installs Pace", cases...)
+	return withoutPace().Alone("it installs Pace",
+		stage.UpgradeCase("mid-hold", stage.ReleasedCommit, stage.Options{NoBudget: true}, recordMidHold),
+		stage.UpgradeCase("states", stage.ReleasedCommit, stage.Options{NoBudget: true}, recordStates),
+	)
 }
 
-// holdOneOfEachKind brings about the state in which upgradedMidHold upgrades. It adds a Job, a PrePull and, if the version pulls
-// first, a kept pod.
+// recordMidHold records a whole cluster at one moment.
+func recordMidHold(ctx context.Context, s *stage.Stage, earlier ground.Earlier, _ *suite.Report) error {
+	if err := installEarlier(ctx, s, earlier); err != nil {
+		return err
+	}
+	if err := holdOneOfEachKind(ctx, s); err != nil {
+		return err
+	}
+	objects, err := storedObjects(ctx, s)
+	if err != nil {
+		return err
+	}
+	return writeObjects(ctx, "stored/testdata/"+stage.ReleasedCommit+".yaml", objects)
+}
+
+// holdOneOfEachKind brings about the state in which upgradedMidHold upgrades. It adds a Job, a PrePull and a kept pod.
 func holdOneOfEachKind(ctx context.Context, s *stage.Stage) error {
 	if _, _, err := learnLimit(ctx, s); err != nil {
 		return err
@@ -76,10 +77,6 @@ func holdOneOfEachKind(ctx context.Context, s *stage.Stage) error {
 }
 
 func keepAPod(ctx context.Context, s *stage.Stage) error {
-	var policy v1alpha1.PacePolicy
-	if err := s.Client.Get(ctx, client.ObjectKey{Name: "default"}, &policy); err != nil || policy.Spec.PullFirst == nil {
-		return err
-	}
 	const app = "ledger"
 	d := ground.Deployment(s.Name, app, stage.Unmetered, 1)
 	d.Spec.Strategy = appsv1.DeploymentStrategy{Type: appsv1.RecreateDeploymentStrategyType}
@@ -93,26 +90,56 @@ func keepAPod(ctx context.Context, s *stage.Stage) error {
 	return err
 }
 
-// writeStored writes every object that mentions Pace, except those of the installation itself.
-func writeStored(ctx context.Context, s *stage.Stage, commit string) error {
+// storedObjects returns every object that mentions Pace, except those of the installation itself.
+func storedObjects(ctx context.Context, s *stage.Stage) ([]unstructured.Unstructured, error) {
 	out := s.Kubectl(ctx, "get", "pacepolicies,pullbudgets,prepulls,deployments,jobs,pods,nodes", "--all-namespaces", "-o", "json")
 	var list unstructured.UnstructuredList
 	if err := errors.Join(out.Tells(0), list.UnmarshalJSON([]byte(out.Stdout))); err != nil {
-		return err
+		return nil, err
 	}
+	return slices.DeleteFunc(list.Items, func(object unstructured.Unstructured) bool {
+		return object.GetNamespace() == v1alpha1.Namespace || !mentions(&object, v1alpha1.Group)
+	}), nil
+}
+
+// mentions reports whether the YAML of an object contains a text.
+func mentions(object *unstructured.Unstructured, text string) bool {
+	document, err := yaml.Marshal(object.Object)
+	return err == nil && bytes.Contains(document, []byte(text))
+}
+
+// trim removes the longest of the fields that only Kubernetes writes.
+func trim(object *unstructured.Unstructured) {
+	object.SetManagedFields(nil)
+	for _, field := range []string{
+		"addresses", "allocatable", "capacity", "containerStatuses", "daemonEndpoints", "declaredFeatures", "features",
+		"hostIPs", "images", "nodeInfo", "podIPs", "runtimeHandlers",
+	} {
+		if kind := object.GetKind(); kind == "Pod" || kind == "Node" {
+			unstructured.RemoveNestedField(object.Object, "status", field)
+		}
+	}
+}
+
+func writeObjects(ctx context.Context, file string, objects []unstructured.Unstructured) error {
 	var documents [][]byte
-	for _, object := range list.Items {
-		text, err := yaml.Marshal(object.Object)
+	for _, object := range objects {
+		trim(&object)
+		document, err := yaml.Marshal(object.Object)
 		if err != nil {
 			return err
 		}
-		if object.GetNamespace() != v1alpha1.Namespace && bytes.Contains(text, []byte(v1alpha1.Group)) {
-			documents = append(documents, text)
-		}
+		documents = append(documents, document)
 	}
+	return writeRecording(ctx, file, bytes.Join(documents, []byte("---\n")))
+}
+
+// writeRecording writes a file below test/earlier.
+func writeRecording(ctx context.Context, file string, text []byte) error {
 	tree, err := release.Find(ctx)
 	if err != nil {
 		return err
 	}
-	return os.WriteFile(filepath.Join(tree.Root, recordings, commit+".yaml"), bytes.Join(documents, []byte("---\n")), 0o644)
+	path := filepath.Join(tree.Root, "test/earlier", file)
+	return errors.Join(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, text, 0o644))
 }

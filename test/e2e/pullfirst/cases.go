@@ -19,9 +19,7 @@ func Plans() []stage.Plan {
 		setup.Shared("operated", operatedReleases()...),
 		setup.Alone("it changes the installation and kube-system", systemReleases()...),
 		stage.Setup{Helm: true, WithoutPace: true}.Alone("it installs an earlier version",
-			stage.UpgradeCase("upgraded-mid-hold", stage.NewestCommit, stage.Options{NoBudget: true}, upgradedMidHold),
-			// This version has no admission policy for failing holds, so the upgrade must add the label to the kept pods.
-			stage.UpgradeCase("upgraded-from-89eb67c1", "89eb67c1", stage.Options{NoBudget: true}, upgradedMidHold).Nightly(),
+			stage.UpgradeCase("upgraded-mid-hold", stage.ReleasedCommit, stage.Options{NoBudget: true}, upgradedMidHold),
 		),
 		setup.Alone("it adds CRDs", realOperatorCase()),
 		setup.Alone("a kubelet pulls one image at a time",

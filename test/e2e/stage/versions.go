@@ -11,14 +11,12 @@ import (
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/test/e2e/suite"
+	"github.com/pullpace/pace/test/earlier"
 	"github.com/pullpace/pace/test/ground"
 )
 
-// Upgrades on a cluster start from the oldest and the newest commit whose interfaces Pace keeps. test/earlier/stored covers those between.
-const (
-	OldestCommit = "0996a1be"
-	NewestCommit = "cdd9045a"
-)
+// ReleasedCommit is the version from which upgrades on a cluster start. test/earlier/stored covers what older ones stored.
+const ReleasedCommit = earlier.Released
 
 // An Upgrade is what a case does with an earlier version of Pace.
 type Upgrade func(ctx context.Context, s *Stage, earlier ground.Earlier, r *suite.Report) error

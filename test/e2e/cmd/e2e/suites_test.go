@@ -30,7 +30,7 @@ func TestMakeTestCoversEveryUseOfPace(t *testing.T) {
 		"drains":                    {"pull-first/drain-deleted-image", "pull-first/pace-drain"},
 		"the Argo Rollouts step":    {"argo/canary"},
 		"a scale-up with Karpenter": {"nodes/scale-up"},
-		"an upgrade":                {"enforce/from-" + stage.NewestCommit + "-mid-hold"},
+		"an upgrade":                {"enforce/from-" + stage.ReleasedCommit + "-mid-hold"},
 		"removal":                   {"main/uninstall"},
 		"failing open":              {"main/controller-killed", "main/api-server-restarted", "main/controller-gone", "main/release-denied"},
 		"the threat model":          {"main/threat-model"},

@@ -1,0 +1,125 @@
+//go:build linux
+
+package nodes
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"golang.org/x/sync/errgroup"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/intstr"
+
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/test/e2e/stage"
+	"github.com/pullpace/pace/test/e2e/suite"
+	"github.com/pullpace/pace/test/ground"
+)
+
+// recordStates records objects in states that pass too quickly to coexist, and both kinds of traces. The released commit
+// rebalances one workload, and keeps the pods of another until their replacements' image is pushed.
+func recordStates(ctx context.Context, s *stage.Stage, earlier ground.Earlier, _ *suite.Report) error {
+	if err := installEarlier(ctx, s, earlier, "--trace", "64Mi"); err != nil {
+		return err
+	}
+	var pods, prePulls, budgets []unstructured.Unstructured
+	var run, decisions ground.Result
+	group, running := errgroup.WithContext(ctx)
+	group.Go(func() (err error) {
+		pods, err = firstSeen(running, s, corev1.SchemeGroupVersion.WithKind("Pod"), "pullpace.dev/moving:",
+			`"state":"Queued"`, `"state":"Pulling"`, `"state":"Failing"`, `"state":"Released"`, `"state":"Pulled"`)
+		return err
+	})
+	group.Go(func() (err error) {
+		prePulls, err = firstSeen(running, s, v1alpha1.GroupVersion().WithKind("PrePull"), "finishedAt:")
+		return err
+	})
+	group.Go(func() (err error) {
+		budgets, err = firstSeen(running, s, v1alpha1.GroupVersion().WithKind("PullBudget"), "crowded:", "rebalancing:")
+		return err
+	})
+	group.Go(func() error {
+		run = earlier.Run(running, s.Ground, "simulate", "record", "-n", s.Name+packedSuffix, "--for", "3m")
+		return run.Tells(0)
+	})
+	group.Go(func() error {
+		packed, err := packWorkload(running, s)
+		if err != nil {
+			return err
+		}
+		packed.Host.SetLimit(0, ampleLimit)
+		return rollOutBeforePush(running, s)
+	})
+	if err := group.Wait(); err != nil {
+		return err
+	}
+	if decisions = earlier.Run(ctx, s.Ground, "simulate", "record", "--decisions"); decisions.Code != 0 {
+		return fmt.Errorf("recording the decisions: %s", decisions)
+	}
+	const files = "files/testdata/" + stage.ReleasedCommit
+	return errors.Join(
+		writeObjects(ctx, "stored/testdata/states/"+stage.ReleasedCommit+".yaml", slices.Concat(pods, prePulls, budgets)),
+		writeRecording(ctx, files+"/runs/rebalancing.jsonl", []byte(run.Stdout)),
+		writeRecording(ctx, files+"/decisions/rebalancing.jsonl", []byte(decisions.Stdout)),
+	)
+}
+
+// firstSeen watches a kind until each text has appeared in an object, and returns the objects as they were then.
+func firstSeen(ctx context.Context, s *stage.Stage, kind schema.GroupVersionKind, texts ...string) ([]unstructured.Unstructured, error) {
+	var list unstructured.UnstructuredList
+	list.SetGroupVersionKind(kind.GroupVersion().WithKind(kind.Kind + "List"))
+	watch, err := s.Client.Watch(ctx, &list)
+	if err != nil {
+		return nil, err
+	}
+	defer watch.Stop()
+	var seen []unstructured.Unstructured
+	for event := range watch.ResultChan() {
+		object, isObject := event.Object.(*unstructured.Unstructured)
+		if !isObject {
+			break
+		}
+		trim(object)
+		missing := len(texts)
+		texts = slices.DeleteFunc(texts, func(text string) bool { return mentions(object, text) })
+		if len(texts) < missing {
+			seen = append(seen, *object)
+		}
+		if len(texts) == 0 {
+			return seen, nil
+		}
+	}
+	return nil, fmt.Errorf("no %s had %q", kind.Kind, texts)
+}
+
+// rollOutBeforePush takes the pods of a rollout that deletes first through every state of a held deletion.
+func rollOutBeforePush(ctx context.Context, s *stage.Stage) error {
+	const app = "queue"
+	kept, err := s.New(ctx, s.Name+"-kept", stage.Options{Limit: ampleLimit})
+	if err != nil {
+		return err
+	}
+	d := ground.Deployment(kept.Name, app, stage.Unmetered, machines)
+	d.Spec.Strategy.RollingUpdate.MaxSurge = new(intstr.FromInt32(0))
+	d.Spec.Strategy.RollingUpdate.MaxUnavailable = new(intstr.FromInt32(1))
+	d.Spec.MinReadySeconds = 10 // time for the second node to pull ahead
+	if err := errors.Join(kept.Create(ctx, d), kept.Await(ctx, app)); err != nil {
+		return err
+	}
+	if err := kept.Kubectl(ctx, "set", "image", "deploy/"+app, "app="+kept.Image(app), "-n", kept.Name).Tells(0); err != nil {
+		return err
+	}
+	fails := func(p *corev1.Pod) bool {
+		mark, _ := gate.DeletionOf(p)
+		return mark.State == v1alpha1.DeletionFailing
+	}
+	if _, err := kept.AwaitPods(ctx, app, "the pre-pull to fail", func(pods []corev1.Pod) bool { return stage.Count(pods, fails) > 0 }); err != nil {
+		return err
+	}
+	return errors.Join(kept.Push(ctx, kept.Image(app)), kept.Await(ctx, app))
+}
