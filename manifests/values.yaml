@@ -3,12 +3,6 @@ policy:
   # Shadow only reports which pods would wait, and Enforce makes them wait. Each upgrade applies this value.
   # If it is empty, the chart has no PacePolicy, and Pace does nothing until you create one.
   mode: ""
-  placement:
-    # Pre-pull the images of each workload onto spare nodes. If unset, a new PacePolicy has it off, and an existing one
-    # keeps its setting. With Argo CD, unset means true, because the chart cannot see whether the policy is new.
-    # spareCopies: false
-    # Restart pods to spread a workload again after Pace has concentrated it on few nodes.
-    rebalance: true
   pullFirst:
     # When Pace keeps the old pod of a StatefulSet, a DaemonSet or a Recreate Deployment until the new images are pulled:
     # Never, WhenAtRisk or Always. If it is empty, a new PacePolicy has Always, and an existing one keeps its setting.
@@ -18,7 +12,7 @@ policy:
     # drains: Never
     # The longest time that Pace delays the drain of one node.
     # maxDrainHold: 10m
-    # Turn off everything else: no new pod waits for quota, no workload is edited, and nothing is packed or rebalanced.
+    # Turn off everything else: no new pod waits for quota, no workload is edited, and nothing is packed.
     # only: false
     # The operators whose rollouts of OnDelete StatefulSets are held.
     # operators: {serviceAccounts: [{namespace: mimir, name: rollout-operator}]}
@@ -48,7 +42,7 @@ egress:
 # With false, Pace only pulls first, and lacks the webhooks and permissions that this does not use. In an existing installation,
 # first set policy.pullFirst.only, and wait until no Deployment, Job or node is held.
 pacing: true
-# The permission to evict pods. Pace replaces pods whose pull was throttled, and restarts running pods to rebalance.
+# The permission to evict pods. Pace replaces pods whose pull was throttled, and never evicts a running pod.
 evictions: true
 # The permission to create and delete pods that pre-pull images. With both evictions and prePulls, the failsafe may
 # also delete a gated pod whose release is rejected.

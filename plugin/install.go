@@ -106,10 +106,10 @@ func newInstall(s *cli.Session) *cobra.Command {
 	flags.BoolVar(&o.override.NodeWaves, "node-waves", false, "permit the controller to keep new nodes tainted until there is quota for their pulls, and turn that on in a new PacePolicy; this applies to all nodes, whichever namespaces are opted in")
 	flags.BoolVar(&o.override.PauseDisruption, "pause-disruption", false, "permit the controller to limit how many nodes Karpenter replaces at once, and turn that on in a new PacePolicy; this holds no node")
 	flags.BoolVar(&o.override.WithoutPacing, "without-pacing", false, "omit the webhooks and permissions that pulling first does not use; this implies --pull-first-only")
-	flags.BoolVar(&o.override.WithoutEvictions, "without-evictions", false, "omit the permission to evict pods, so that Pace neither replaces pods whose pulls are throttled nor restarts pods to spread them over more nodes")
+	flags.BoolVar(&o.override.WithoutEvictions, "without-evictions", false, "omit the permission to evict pods, so that Pace does not replace pods whose pulls are throttled")
 	flags.BoolVar(&o.override.WithoutPrePulls, "without-prepulls", false, "omit the permission to create and delete pods, so that Pace pre-pulls no images")
 	flags.BoolVar(&o.override.WithoutSelectors, "without-selectors", false, "omit the permission to list Services and PodDisruptionBudgets, so that pre-pull pods get none of the labels that an admission policy may demand")
-	flags.BoolVar(&o.pullFirst.only, "pull-first-only", false, "only keep old pods until their replacements can pull, so that no new pod waits for quota, no workload is edited, and nothing is packed or rebalanced; this also changes an existing default PacePolicy")
+	flags.BoolVar(&o.pullFirst.only, "pull-first-only", false, "only keep old pods until their replacements can pull, so that no new pod waits for quota, no workload is edited, and nothing is packed; this also changes an existing default PacePolicy")
 	flags.BoolVar(&o.override.KubeSystem, "pull-first-kube-system", false, "permit pulling first for DaemonSets in kube-system that have the annotation pullpace.dev/pull-first=Always, once that namespace is opted in")
 	flags.BoolVar(&o.shadow, "shadow", false, "put the default PacePolicy in Shadow mode, in which Pace only reports and no pod waits (the default for a new installation)")
 	flags.BoolVar(&o.enforce, "enforce", false, "put the default PacePolicy in Enforce mode, in which pods wait for quota")
@@ -163,7 +163,8 @@ func (o *installOptions) mode() v1alpha1.Mode {
 
 // newPolicy returns the default policy of a new installation. The chart and the kustomize components have the same.
 func newPolicy(mode v1alpha1.Mode, permitted setup.Override) v1alpha1.PacePolicySpec {
-	spec := v1alpha1.PacePolicySpec{Mode: mode, Placement: v1alpha1.InstalledPlacement(), PullFirst: v1alpha1.InstalledPullFirst()}
+	// If a manifest drops placement, `kubectl apply` deletes all of it, including the fields that somebody set in the cluster.
+	spec := v1alpha1.PacePolicySpec{Mode: mode, Placement: &v1alpha1.Placement{}, PullFirst: v1alpha1.InstalledPullFirst()}
 	if permitted.NodeWaves {
 		spec.Nodes = v1alpha1.InstalledNodes()
 	}

@@ -41,14 +41,13 @@ func TestPullFirstAloneListsOnlyWhatRemains(t *testing.T) {
 	objects := pullingFirst(pacedCluster())
 	spec := &objects[3].(*v1alpha1.PacePolicy).Spec
 	spec.Mode = v1alpha1.Shadow
-	spec.Placement = v1alpha1.InstalledPlacement()
 	spec.PullFirst.Only = true
 	for _, role := range []string{manifests.Evictions, manifests.PrePulls} {
 		objects = append(objects, &rbacv1.ClusterRoleBinding{ObjectMeta: metav1.ObjectMeta{Name: role}})
 	}
 	h := newHarness(t, readyDeployments(), objects...)
 	h.expect(h.run("mode", "enforce", "--dry-run"), ExitOK, "deny the deletion", "for held deletions", "has left its revision")
-	for _, gone := range []string{"new pods wait", "packed", "Deadline", "restarted", "spare", "Unschedulable"} {
+	for _, gone := range []string{"new pods wait", "packed", "Deadline", "stuck in a pull", "Unschedulable"} {
 		h.lacks(gone)
 	}
 }

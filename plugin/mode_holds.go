@@ -35,7 +35,7 @@ type endingHolds struct {
 	counts  view.Holds
 	// isPartial says that the user may not list some kind.
 	isPartial bool
-	// prePullPods counts the gated pods of people's own PrePulls, which wait for quota in every mode.
+	// prePullPods counts the gated pods of PrePulls, which wait for quota in every mode.
 	prePullPods int
 }
 
@@ -123,7 +123,6 @@ func (o *modeOptions) findEndingHolds(ctx context.Context) (endingHolds, error) 
 	}{
 		{name: "held nodes", stays: slices.ContainsFunc(after, holdsNodes), add: search.addNodes},
 		{name: "paused NodePools", stays: slices.ContainsFunc(after, pausesDisruption), add: search.addNodePools},
-		{name: "spare copies", add: search.addCopies},
 		{name: "held pods", add: search.addKeptPods},
 		{name: "held pods", add: search.addPods},
 		{name: "held Jobs", add: search.addJobs},
@@ -143,11 +142,9 @@ func (o *modeOptions) findEndingHolds(ctx context.Context) (endingHolds, error) 
 
 // holdSearch collects endingHolds.
 type holdSearch struct {
-	c          client.Reader
-	rules      *ruleset.Rules               // as they are after the change
-	namespaces map[string]*corev1.Namespace // those that are opted in
-	// ownPrePulls has the PrePulls that people made.
-	ownPrePulls     []client.ObjectKey
+	c               client.Reader
+	rules           *ruleset.Rules               // as they are after the change
+	namespaces      map[string]*corev1.Namespace // those that are opted in
 	controllerWorks bool
 	found           endingHolds
 }
@@ -181,21 +178,6 @@ func (s *holdSearch) addNodePools(ctx context.Context) error {
 	return err
 }
 
-func (s *holdSearch) addCopies(ctx context.Context) error {
-	prePulls, err := cluster.List[v1alpha1.PrePull](ctx, s.c, "prepulls", &v1alpha1.PrePullList{}, nil)
-	for i := range prePulls {
-		p := &prePulls[i]
-		ns := s.namespaces[p.Namespace]
-		switch {
-		case p.Labels[v1alpha1.LabelManagedBy] != v1alpha1.ManagedByPace:
-			s.ownPrePulls = append(s.ownPrePulls, client.ObjectKeyFromObject(p))
-		case p.IsUnfinishedCopy() && (ns == nil || len(s.rules.EnforcedBy(ns)) == 0):
-			s.add(p, &s.found.counts.Copies)
-		}
-	}
-	return err
-}
-
 // addKeptPods adds the pods whose deletion is held. Without a controller, it also adds the pods that pull for their replacements.
 func (s *holdSearch) addKeptPods(ctx context.Context) error {
 	pods, err := cluster.KeptPods(ctx, s.c, "")
@@ -224,9 +206,7 @@ func (s *holdSearch) addPods(ctx context.Context) error {
 		p := &pods[i]
 		switch {
 		case inspect.OnlyPulls(p): // it ends with its PrePull
-			if slices.Contains(s.ownPrePulls, client.ObjectKey{Namespace: p.Namespace, Name: metav1.GetControllerOf(p).Name}) {
-				s.found.prePullPods++
-			}
+			s.found.prePullPods++
 		case !s.stays(p.Namespace, p.Labels):
 			s.add(p, &s.found.counts.Pods)
 		}
@@ -273,8 +253,6 @@ func endOneHold(ctx context.Context, c client.Client, obj client.Object, mark v1
 	}
 	before := obj.DeepCopyObject().(client.Object)
 	switch obj := obj.(type) {
-	case *v1alpha1.PrePull:
-		return c.Delete(ctx, obj, client.Preconditions{UID: &obj.UID})
 	case *unstructured.Unstructured:
 		gate.ResumeDisruption(obj)
 	default:
@@ -285,8 +263,6 @@ func endOneHold(ctx context.Context, c client.Client, obj client.Object, mark v1
 
 func describeHeld(obj client.Object) string {
 	switch obj.(type) {
-	case *v1alpha1.PrePull:
-		return "prepull/" + obj.GetName() + " in " + obj.GetNamespace()
 	case *corev1.Pod, *batchv1.Job, *appsv1.Deployment:
 		return gate.Name(obj) + " in " + obj.GetNamespace()
 	case *corev1.Node:

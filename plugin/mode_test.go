@@ -127,7 +127,7 @@ func TestModeRejectsWhatItCannotDo(t *testing.T) {
 
 func TestModeEnforceListsWhatChangesInThisCluster(t *testing.T) {
 	t.Parallel()
-	makesCopies := func(p *v1alpha1.PacePolicy) { p.Spec.Placement.SpareCopies = true }
+	deletesFirst := func(p *v1alpha1.PacePolicy) { p.Spec.PullFirst = nil }
 	holdsNodes := func(p *v1alpha1.PacePolicy) { p.Spec.Nodes = v1alpha1.InstalledNodes() }
 	for name, tc := range map[string]struct {
 		objects []client.Object
@@ -135,11 +135,11 @@ func TestModeEnforceListsWhatChangesInThisCluster(t *testing.T) {
 	}{
 		"the defaults": {
 			objects: []client.Object{policyIn("default", v1alpha1.Shadow), bound(manifests.Evictions), bound(manifests.PrePulls), budget(5)},
-			says:    []string{"namespaces   shop\n", "docker.io", "up to 1d", "running pods are restarted", "more nodes, before rebalancing", "nodes        none is changed"},
+			says:    []string{"namespaces   shop\n", "docker.io", "up to 1d", "no running pod is evicted", "for held deletions", "nodes        none is changed"},
 		},
-		"with spare copies": {
-			objects: []client.Object{policyIn("default", v1alpha1.Shadow, makesCopies), bound(manifests.PrePulls)},
-			says:    []string{"as spare copies"},
+		"without pull first": {
+			objects: []client.Object{policyIn("default", v1alpha1.Shadow, deletesFirst), bound(manifests.PrePulls)},
+			says:    []string{"pre-pulls    none"},
 		},
 		"without permissions": {
 			objects: []client.Object{policyIn("default", v1alpha1.Shadow, holdsNodes)},
@@ -219,16 +219,13 @@ func TestModeEndsTheHoldsItselfIfTheControllerIsDown(t *testing.T) {
 	t.Parallel()
 	node := shop.Node("new")
 	gate.HoldNode(node, now.Add(time.Minute))
-	prePull := func(name string, labels map[string]string) *v1alpha1.PrePull {
-		return &v1alpha1.PrePull{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: name, Labels: labels}}
-	}
-	copies := prePull("spare-1", map[string]string{v1alpha1.LabelManagedBy: v1alpha1.ManagedByPace})
+	prePull := &v1alpha1.PrePull{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "mine"}}
 	ownPod := shop.Pod(2, func(p *corev1.Pod) {
 		p.OwnerReferences = []metav1.OwnerReference{{APIVersion: v1alpha1.GroupVersion().String(), Kind: "PrePull", Name: "mine", Controller: new(true)}}
 	})
-	h := newModeHarness(t, interceptor.Funcs{}, policyIn("default", v1alpha1.Enforce), shop.Pod(1), shop.HeldDeployment(), node, copies, prePull("mine", nil), ownPod)
+	h := newModeHarness(t, interceptor.Funcs{}, policyIn("default", v1alpha1.Enforce), shop.Pod(1), shop.HeldDeployment(), node, prePull, ownPod)
 	h.controllerWorks = false
-	h.expect(h.run("mode", "off", "--dry-run"), ExitOK, "1 held pod", "1 node will", "1 Deployment will", "1 unfinished PrePull", "keep 1 pre-pull pod gated")
+	h.expect(h.run("mode", "off", "--dry-run"), ExitOK, "1 held pod", "1 node will", "1 Deployment will", "keep 1 pre-pull pod gated")
 	if !gate.Gated(read(h.harness, shop.Pod(1))) {
 		t.Fatal("a dry run released a pod")
 	}
@@ -240,10 +237,7 @@ func TestModeEndsTheHoldsItselfIfTheControllerIsDown(t *testing.T) {
 	if gate.Gated(read(h.harness, &corev1.Pod{ObjectMeta: shop.Pod(1).ObjectMeta})) || gate.NodeHeld(read(h.harness, shop.Node("new"))) {
 		t.Error("the pod or the node is still held")
 	}
-	if err := h.client.Get(t.Context(), client.ObjectKeyFromObject(copies), copies); !apierrors.IsNotFound(err) {
-		t.Errorf("reading Pace's own PrePull: %v, want it gone", err)
-	}
-	read(h.harness, prePull("mine", nil))
+	read(h.harness, prePull)
 }
 
 func TestModeLeavesTheHoldsOfAnotherPolicy(t *testing.T) {

@@ -58,17 +58,16 @@ func TestStatusSaysWhatIsCrowded(t *testing.T) {
 	quay.Name = "quay"
 	hub.Status.Crowded = &v1alpha1.CrowdedStatus{Workloads: 4, Worst: []v1alpha1.CrowdedWorkload{
 		{Workload: "Deployment/shop/web", Pods: 8, Fullest: 4, Nodes: 2, Spread: 6},
-		{Workload: "Deployment/shop/api", Pods: 8, Fullest: 3, Nodes: 6, Spread: 6, RestsUntil: new(metav1.NewTime(now.Add(25 * time.Minute)))},
+		{Workload: "Deployment/shop/api", Pods: 8, Fullest: 3, Nodes: 6, Spread: 6},
 	}}
 	quay.Status.Crowded = &v1alpha1.CrowdedStatus{Workloads: 1, Worst: []v1alpha1.CrowdedWorkload{
-		{Workload: "StatefulSet/shop/db", Pods: 3, Fullest: 3, Nodes: 1, Spread: 3, Stays: true},
+		{Workload: "Deployment/shop/cart", Pods: 3, Fullest: 2, Nodes: 2, Spread: 3},
 	}}
 	h := newHarness(t, interceptor.Funcs{}, pacedCluster(hub, quay)...)
-	h.env.Location = time.FixedZone("", 3600)
 	h.expect(h.run("status"), ExitOK,
-		"concentrated shop/sts/db: to save pulls, 3 pods run on 1 node instead of 3, with 3 on one node. The pods stay on these nodes, because Pace rebalances only Deployments, and only if placement.rebalance is true.\n"+
-			"concentrated shop/deploy/web: to save pulls, 8 pods run on 2 nodes instead of 6, with 4 on one node. Pace spreads the pods out again when the registry has pulls to spare.\n"+
-			"concentrated shop/deploy/api: to save pulls, 8 pods run on 6 nodes, with 3 on one node. The pods were restarted recently, so Pace spreads them out again only after 15:35."+
+		"concentrated shop/deploy/cart: to save pulls, 3 pods run on 2 nodes instead of 3, with 2 on one node. They stay there until the next rollout.\n"+
+			"concentrated shop/deploy/web: to save pulls, 8 pods run on 2 nodes instead of 6, with 4 on one node. They stay there until the next rollout.\n"+
+			"concentrated shop/deploy/api: to save pulls, 8 pods run on 6 nodes, with 3 on one node. They stay there until the next rollout."+
 			" and 2 more\n")
 	h.expect(h.run("status", "-o", "json"), ExitOK, `"workloads": 5`, `"spread": 6`)
 }

@@ -99,31 +99,3 @@ func TestChartTurnsPullFirstOnOnlyInANewPolicy(t *testing.T) {
 		})
 	}
 }
-
-func TestChartLeavesSpareCopiesOffOnlyInANewPolicy(t *testing.T) {
-	t.Parallel()
-	const withCopies = `{"mode": "Enforce", "placement": {"spareCopies": true}}`
-	helm := helms(t)["v3"]
-	for name, tc := range map[string]struct {
-		connected bool
-		spec      string // of the policy in the cluster
-		flags     string
-		want      bool
-	}{
-		"a new installation":        {connected: true},
-		"the same with the value":   {connected: true, flags: "--set policy.placement.spareCopies=true", want: true},
-		"an upgrade with copies":    {connected: true, spec: withCopies, flags: "--is-upgrade", want: true},
-		"an upgrade that ends them": {connected: true, spec: withCopies, flags: "--is-upgrade --set policy.placement.spareCopies=false"},
-		"an upgrade without copies": {connected: true, spec: `{"mode": "Enforce"}`, flags: "--is-upgrade"},
-		"Argo CD":                   {flags: "--api-versions apps/v1/Deployment", want: true},
-	} {
-		args := strings.Fields("template pace ../manifests --kube-version 1.37 --set policy.mode=Enforce " + tc.flags)
-		if tc.connected {
-			args = append(args, "--dry-run=server", "--kubeconfig", clusterWith(t, tc.spec))
-		}
-		policy := decoded[v1alpha1.PacePolicy](t, objects(t, run(t, helm, args...)), "PacePolicy default")
-		if got := policy.Spec.Placement.SpareCopies; got != tc.want {
-			t.Errorf("%s: spareCopies is %t, want %t", name, got, tc.want)
-		}
-	}
-}

@@ -48,11 +48,37 @@ func withValues(t *testing.T, values string) map[string]any {
 
 func TestChartPassesThePolicyOn(t *testing.T) {
 	t.Parallel()
-	all := withValues(t, `{nodeWaves: true, policy: {mode: Enforce, placement: {spareCopies: true, rebalance: false}, nodes: {size: 3}}}`)
-	want := v1alpha1.PacePolicySpec{Mode: v1alpha1.Enforce, Placement: &v1alpha1.Placement{SpareCopies: true}, Nodes: &v1alpha1.Nodes{Hold: true, Size: 3},
+	all := withValues(t, `{nodeWaves: true, policy: {mode: Enforce, placement: {minNodes: 2}, nodes: {size: 3}}}`)
+	want := v1alpha1.PacePolicySpec{Mode: v1alpha1.Enforce, Placement: &v1alpha1.Placement{MinNodes: new(int32(2))}, Nodes: &v1alpha1.Nodes{Hold: true, Size: 3},
 		PullFirst: v1alpha1.InstalledPullFirst()}
 	if diff := cmp.Diff(want, decoded[v1alpha1.PacePolicy](t, all, "PacePolicy default").Spec); diff != "" {
 		t.Errorf("policy (-want +got):\n%s", diff)
+	}
+}
+
+// Values in Git and those that `helm upgrade --reuse-values` repeats may have fields that Pace ignores.
+func TestChartPassesIgnoredPlacementFieldsOn(t *testing.T) {
+	t.Parallel()
+	all := withValues(t, `{policy: {mode: Enforce, placement: {spareCopies: true, rebalance: true}}}`)
+	want := &v1alpha1.Placement{SpareCopies: true, Rebalance: true}
+	if diff := cmp.Diff(want, decoded[v1alpha1.PacePolicy](t, all, "PacePolicy default").Spec.Placement); diff != "" {
+		t.Errorf("placement (-want +got):\n%s", diff)
+	}
+}
+
+// Helm 3 patches a custom resource with the difference between two manifests. If the new one lacked placement, the patch
+// would also delete a placement.follow that was set with kubectl.
+func TestChartHasAnEmptyPlacementByDefault(t *testing.T) {
+	t.Parallel()
+	for name, flags := range map[string][]string{
+		"a new installation": nil,
+		"an upgrade":         {"--is-upgrade"},
+		"Argo CD":            {"--api-versions", "apps/v1/Deployment"},
+	} {
+		all := objects(t, rendered(t, append(flags, "--set", "policy.mode=Enforce")...))
+		if diff := cmp.Diff(&v1alpha1.Placement{}, decoded[v1alpha1.PacePolicy](t, all, "PacePolicy default").Spec.Placement); diff != "" {
+			t.Errorf("placement of %s (-want +got):\n%s", name, diff)
+		}
 	}
 }
 

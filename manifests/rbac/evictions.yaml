@@ -1,8 +1,5 @@
-# Pace evicts pods for two purposes. It replaces pods that never ran because their pull was
-# throttled. It also RESTARTS RUNNING PODS of a Deployment, one at a time, to spread them again
-# after it concentrated them on few nodes. It spares pods with a do-not-evict annotation or local
-# storage. `placement.rebalance: false` in the PacePolicy turns the restarts off, and
-# `kubectl pace install --without-evictions` leaves this role out.
+# Pace evicts a pod only if its main containers have never run, for example because its pull was throttled, so that the
+# replacement starts sooner. `kubectl pace install --without-evictions` leaves this role out.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -132,11 +132,10 @@ rules:
 - apiGroups: [""]
   resources: [pods]
   verbs: [create, delete]
-# Which images are wanted where, and how far they are. Finished ones go when they say so. Where a PacePolicy
-# says placement.spareCopies: true, the controller makes some itself.
+# Which images are wanted where, and how far they are. Finished ones go when they say so.
 - apiGroups: [pullpace.dev]
   resources: [prepulls]
-  verbs: [get, list, watch, create, delete]
+  verbs: [get, list, watch, delete]
 - apiGroups: [pullpace.dev]
   resources: [prepulls/status]
   verbs: [patch]

@@ -72,14 +72,6 @@ value counts. Unlike a plain `helm template`, it passes the kinds that the clust
 {{- end }}
 {{- end }}
 
-{{- /* Whether placement.spareCopies is on without a value. An upgrade must not turn it off. */ -}}
-{{- define "pace.keepsSpareCopies" }}
-{{- $existing := include "pace.existingPolicy" . | fromJson }}
-{{- if $existing }}
-{{- if dig "spec" "placement" "spareCopies" false $existing }}true{{ end }}
-{{- else if not (include "pace.missingMeansNew" .) }}true{{ end }}
-{{- end }}
-
 {{- /* The PacePolicy "default" as JSON. It is empty if there is none, or if the chart cannot look at the cluster. */ -}}
 {{- define "pace.existingPolicy" }}
 {{- $existing := dict }}

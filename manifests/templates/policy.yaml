@@ -12,11 +12,8 @@
 {{- with $pullFirst }}
 {{- $_ := set $spec "pullFirst" . }}
 {{- end }}
-{{- /* `helm upgrade --reuse-values` does not have the defaults of values.yaml. */}}
-{{- $defaults := dict "placement" (dict "rebalance" true) }}
-{{- if include "pace.keepsSpareCopies" $ }}
-{{- $_ := set $defaults.placement "spareCopies" true }}
-{{- end }}
+{{- /* If an upgrade drops placement, Helm 3 deletes all of it, including the fields that somebody set in the cluster. */}}
+{{- $defaults := dict "placement" (dict) }}
 {{- if $.Values.nodeWaves }}
 {{- $_ := set $defaults "nodes" (dict "hold" true) }}
 {{- end }}

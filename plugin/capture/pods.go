@@ -80,7 +80,7 @@ func runTimeOf(p *corev1.Pod, c corev1.Container) *draft.Constant {
 	return nil
 }
 
-// addEvictionRules says whether Pace may evict a pod once it runs.
+// addEvictionRules says what protects a pod from eviction once one of its containers has run.
 func addEvictionRules(d *draft.Workload, p *corev1.Pod) {
 	running := func(annotations map[string]string) *corev1.Pod {
 		return &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Annotations: annotations}, Spec: p.Spec, Status: corev1.PodStatus{Phase: corev1.PodRunning}}

@@ -133,7 +133,6 @@ func (s *capture) policy(original v1alpha1.PacePolicySpec) v1alpha1.PacePolicySp
 	}
 	// Without these fields a scenario gets the settings of a new installation, which this cluster does not have.
 	spec.Nodes = cmp.Or(spec.Nodes, &v1alpha1.Nodes{})
-	spec.Placement = cmp.Or(spec.Placement, &v1alpha1.Placement{})
 	spec.PullFirst = cmp.Or(spec.PullFirst, &v1alpha1.PullFirst{})
 	spec.PullFirst.Rollouts = spec.PullFirstFor(nil)
 	spec.PullFirst.Operators = nil // the workloads of a scenario have none

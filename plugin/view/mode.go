@@ -71,7 +71,6 @@ type Holds struct {
 	Jobs        int `json:"jobs"`        // that are suspended
 	Deployments int `json:"deployments"` // whose fields are overridden
 	NodePools   int `json:"nodePools"`   // that have Pace's disruption budget
-	Copies      int `json:"copies"`      // unfinished PrePulls that Pace made
 
 	Deletions int `json:"deletions,omitempty"` // of running pods
 }
@@ -80,7 +79,7 @@ type Holds struct {
 func (h Holds) String() string {
 	counted := func(n int, noun string) string { return when(n > 0, Noun(n, noun)) }
 	return joined(", ", counted(h.Pods, "pod"), counted(h.Deletions, "deletion"), counted(h.Nodes, "node"), counted(h.Jobs, "Job"),
-		counted(h.Deployments, "Deployment"), counted(h.NodePools, "NodePool"), counted(h.Copies, "PrePull"))
+		counted(h.Deployments, "Deployment"), counted(h.NodePools, "NodePool"))
 }
 
 // ModePage shows the mode of each policy.
@@ -133,7 +132,6 @@ func (p *page) endingHolds(m Mode) {
 	p.optional("jobs", when(h.Jobs > 0, Noun(h.Jobs, "suspended Job")+" will be resumed"))
 	p.optional("deployments", when(h.Deployments > 0, Noun(h.Deployments, "Deployment")+" will get the original strategy and deadline back, and may then delete old pods before new ones are ready"), warn)
 	p.optional("nodepools", when(h.NodePools > 0, Noun(h.NodePools, "NodePool")+" will lose Pace's disruption budget"))
-	p.optional("pre-pulls", when(h.Copies > 0, Noun(h.Copies, "unfinished PrePull")+" that Pace made will be deleted"))
 	p.field("running", "no %srunning pod is restarted, so packed workloads stay packed until their next rollout", when(h.Deletions > 0, "other "))
 }
 

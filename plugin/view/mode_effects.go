@@ -11,9 +11,6 @@ type Effects struct {
 	Steers           bool     `json:"steers"`        // pods are sent to nodes that have their image
 	RequestsNodes    bool     `json:"requestsNodes"` // gated pods ask the autoscaler for nodes
 	Evicts           bool     `json:"evicts"`        // pods that have not started are replaced
-	Rebalances       bool     `json:"rebalances"`    // running pods are restarted
-	SpareCopies      bool     `json:"spareCopies"`
-	RebalanceCopies  bool     `json:"rebalanceCopies"` // images are pre-pulled before running pods are restarted
 	HoldsNodes       bool     `json:"holdsNodes"`
 	NodeHoldSeconds  int64    `json:"nodeHoldSeconds,omitempty"`
 	PausesDisruption bool     `json:"pausesDisruption"`
@@ -68,12 +65,9 @@ func (p *page) effects(r PolicyMode) {
 	p.holdsOfDeletions(e)
 	p.field("jobs", "activeDeadlineSeconds grows by the time that their pods wait")
 	p.optional("rollouts", when(e.AbortsRollouts, "an Argo Rollout is aborted if its image cannot be pulled"), warn)
-	switch {
-	case e.Rebalances:
-		p.field("evictions", "pods that are stuck in a pull are replaced, and %s to spread packed workloads again", painted{"running pods are restarted", warn})
-	case e.Evicts:
-		p.field("evictions", "pods that are stuck in a pull are replaced; no running pod is restarted to rebalance")
-	default:
+	if e.Evicts {
+		p.field("evictions", "pods that are stuck in a pull are replaced; no running pod is evicted")
+	} else {
 		p.field("evictions", "none, because Pace lacks the permission")
 	}
 	p.field("pre-pulls", "%s", e.prePulls())
@@ -91,8 +85,8 @@ func (p *page) holdsOfDeletions(e *Effects) {
 }
 
 func (e *Effects) prePulls() string {
-	forDeletions := e.PullsFirst && (e.PullFirst != "Never" || e.DrainHoldSeconds > 0)
-	purposes := Enumerate(Where([]string{when(e.SpareCopies, "as spare copies"), when(e.RebalanceCopies, "before rebalancing"), when(forDeletions, "for held deletions")},
-		func(purpose string) bool { return purpose != "" }), "and")
-	return cmp.Or(when(purposes != "", "short-lived pods in these namespaces pull images onto more nodes, "+purposes), "none")
+	if e.PullsFirst && (e.PullFirst != "Never" || e.DrainHoldSeconds > 0) {
+		return "short-lived pods in these namespaces pull images for held deletions"
+	}
+	return "none"
 }

@@ -174,34 +174,17 @@ type Crowded struct {
 
 // Crowd describes such a workload. Example: 8 Pods run on 3 Nodes instead of 6 (Spread), 4 of them on one (Fullest).
 type Crowd struct {
-	Namespace  string    `json:"namespace"`
-	Workload   string    `json:"workload"`
-	Pods       int32     `json:"pods"`
-	Fullest    int32     `json:"fullest"`
-	Nodes      int32     `json:"nodes"`
-	Spread     int32     `json:"spread"`
-	Stays      bool      `json:"stays,omitempty"`     // Pace does not move its pods
-	Protected  bool      `json:"protected,omitempty"` // they stay because they must not be evicted
-	RestsUntil time.Time `json:"restsUntil,omitzero"` // none moves before that
-	// Obstacle keeps the next pod from being evicted, until BlockedUntil if that is known.
-	Obstacle     string    `json:"obstacle,omitempty"`
-	BlockedUntil time.Time `json:"blockedUntil,omitzero"`
+	Namespace string `json:"namespace"`
+	Workload  string `json:"workload"`
+	Pods      int32  `json:"pods"`
+	Fullest   int32  `json:"fullest"`
+	Nodes     int32  `json:"nodes"`
+	Spread    int32  `json:"spread"`
 }
 
 func (c Crowd) sentence(s Style) string {
-	end := "Pace spreads the pods out again when the registry has pulls to spare."
-	switch {
-	case c.Protected:
-		end = "The pods stay on these nodes until the next rollout, because Pace does not evict pods that have a do-not-evict annotation or local storage, or were restored from a backup."
-	case c.Obstacle != "":
-		end = wording.NotRebalanced(engine.Obstacle(c.Obstacle), s.Now, c.BlockedUntil, s.zone())
-	case c.Stays:
-		end = "The pods stay on these nodes, because Pace rebalances only Deployments, and only if placement.rebalance is true."
-	case c.RestsUntil.After(s.Now):
-		end = "The pods were restarted recently, so Pace spreads them out again only after " + wording.Clock(s.Now, c.RestsUntil, s.zone(), "15:04") + "."
-	}
-	return fmt.Sprintf("%s/%s: to save pulls, %d pods run on %s%s, with %d on one node. %s", c.Namespace, c.Workload, c.Pods,
-		Noun(c.Nodes, "node"), when(c.Spread > c.Nodes, fmt.Sprintf(" instead of %d", c.Spread)), c.Fullest, end)
+	return fmt.Sprintf("%s/%s: to save pulls, %d pods run on %s%s, with %d on one node. They stay there until the next rollout.", c.Namespace, c.Workload, c.Pods,
+		Noun(c.Nodes, "node"), when(c.Spread > c.Nodes, fmt.Sprintf(" instead of %d", c.Spread)), c.Fullest)
 }
 
 // NotEvicted counts the workloads whose waiting pods Pace does not replace, and describes the worst.

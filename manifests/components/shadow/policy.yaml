@@ -4,5 +4,6 @@ metadata:
   name: default
 spec:
   mode: Shadow
-  placement: {rebalance: true}
+  # If a manifest drops placement, `kubectl apply` deletes all of it, including the fields that somebody set in the cluster.
+  placement: {}
   pullFirst: {rollouts: Always}

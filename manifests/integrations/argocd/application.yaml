@@ -20,8 +20,6 @@ spec:
           mode: Shadow
           # With Argo CD, the chart cannot see whether the policy is new, so it sets this only on request.
           pullFirst: {rollouts: Always}
-          # For the same reason, it would turn spare copies on, which other new installations lack.
-          placement: {spareCopies: false}
         # Argo CD renders every sync as a new installation, so state whether Pace may create PullBudgets.
         registries: true
         # Set this to true if Argo Rollouts is installed.

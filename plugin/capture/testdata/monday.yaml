@@ -133,7 +133,7 @@ spec:
     unpaced: {}
   - name: pace
     pace:
-      policy: {"maxHold": "1h0m0s", "pullFirst": {"rollouts": "Never"}, "placement": {}, "nodes": {}, "weights": [{"namespace": "shop", "weight": 3}]}
+      policy: {"maxHold": "1h0m0s", "pullFirst": {"rollouts": "Never"}, "nodes": {}, "weights": [{"namespace": "shop", "weight": 3}]}
       budgets:
         docker.io: {"registry": "docker.io", "mirrors": ["mirror.corp"]}
         quay.io: {"registry": "quay.io"}

@@ -187,8 +187,7 @@ func crowdedWorkloads(budgets []v1alpha1.PullBudget) view.Crowded {
 		for _, w := range known.Worst {
 			namespace, name := holds.ShortOwner(w.Workload)
 			out.Worst = append(out.Worst, view.Crowd{Namespace: namespace, Workload: name, Pods: w.Pods, Fullest: w.Fullest, Nodes: w.Nodes,
-				Spread: w.Spread, Stays: w.Stays, Protected: w.Protected, RestsUntil: ptr.Deref(w.RestsUntil, metav1.Time{}).Time,
-				Obstacle: w.Obstacle, BlockedUntil: ptr.Deref(w.BlockedUntil, metav1.Time{}).Time})
+				Spread: w.Spread})
 		}
 	}
 	slices.SortStableFunc(out.Worst, func(a, b view.Crowd) int { return cmp.Compare(b.Fullest*a.Pods, a.Fullest*b.Pods) })

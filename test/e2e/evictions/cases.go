@@ -9,23 +9,15 @@ import (
 )
 
 const (
-	nodes = 5
-	app   = "web"
-	limit = 100
-	// window is long enough for Pace to put a whole service on one node. Rebalancing begins after a sixth of it.
+	app    = "web"
+	limit  = 100
 	window = 4 * time.Minute
 )
 
-// Plans returns the suite. One case changes the leader, and the others are meant to see that too.
+// Plans returns the suite.
 func Plans() []stage.Plan {
-	newCase := func(name string, play stage.Play) stage.Case {
-		// The longest takes five times minReadySeconds, and a look between each two.
-		return stage.NewCase(name, stage.Options{Limit: limit, Window: window}, play).Within(15 * time.Minute)
-	}
-	return stage.Setup{Machines: nodes}.Shared("restarts",
-		newCase("min-ready", rebalanceSlowStarters),
-		newCase("blocked-rebalancing", rebalanceAgainstTheScheduler),
-		newCase("ordered-members", startOrderedMembers),
+	return stage.Setup{}.Shared("members",
+		stage.NewCase("ordered-members", stage.Options{Limit: limit, Window: window}, startOrderedMembers).Within(15*time.Minute),
 	)
 }
 

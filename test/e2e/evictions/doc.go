@@ -1,3 +1,2 @@
-// Package evictions is the end-to-end suite in which an eviction would do harm: the scheduler refuses the chosen node, a
-// successor needs time to become available, or the owner would create none.
+// Package evictions is the end-to-end suite in which an eviction would do harm, because the owner would create no successor.
 package evictions

@@ -47,7 +47,7 @@ func Plans() []stage.Plan {
 			stage.Case{Name: "narrow-link", Run: compareNarrowLink}.OnlyMeasured(),
 		),
 		usual.Alone("its simulation has no other pods",
-			stage.NewCase("evictions", stage.Options{Limit: evictionLimit, Window: evictionWindow}, compareEvictions),
+			stage.NewCase("packing", stage.Options{Limit: packingLimit, Window: packingWindow}, comparePacking),
 			stage.Case{Name: "imported", Run: simulateImported},
 		),
 	)

@@ -34,10 +34,6 @@ func Plans() []stage.Plan {
 			stage.NewCase("drained-in-turn", quota(3*time.Minute), drainInTurn).Within(8*time.Minute),
 			stage.Case{Name: "two-nodes", Run: loseRepeatedly, Patience: measuredLosses * time.Minute}.Measured(),
 		),
-		setup.Alone("it reads the status of the whole cluster",
-			// It takes a sixth of a window, then a minute until the next look, and 15 s for each move.
-			stage.NewCase("protected", stage.Options{Limit: 100, Window: protectedWindow}, protectedStay).Within(8*time.Minute),
-		),
 	)
 }
 

@@ -150,7 +150,7 @@ func growAfterLoss(ctx context.Context, s *stage.Stage, r *suite.Report, lose fu
 	r.Note("ready_after", time.Since(began).Round(time.Second))
 	failed, err := witness.FailedPods()
 	r.Note("refused_pods", len(failed))
-	if stage.Count(pods, gate.Packed) == 0 {
+	if stage.Count(pods, gate.Placed) == 0 {
 		err = errors.Join(err, errors.New("no pod got its node from Pace, so the case shows nothing"))
 	}
 	return errors.Join(err, checkStrangerStays(ctx, stranger, refused))
@@ -200,7 +200,7 @@ func checkStrangerStays(ctx context.Context, stranger *stage.Stage, refused *cor
 	if err != nil {
 		return err
 	}
-	if next := &pods[slices.IndexFunc(pods, isReplacement)]; gate.Packed(next) {
+	if next := &pods[slices.IndexFunc(pods, isReplacement)]; gate.Placed(next) {
 		return fmt.Errorf("the stranger's pod %s got the node %s from Pace", next.Name, next.Spec.NodeName)
 	}
 	return nil

@@ -175,7 +175,7 @@ func matrix(namespace string, people map[string]subject) []row {
 			{"watch", "apps", "statefulsets", "", ""}, {"watch", "apps", "daemonsets", "", ""},
 			// Only pre-pull pods: an admission policy ensures that. See the case threat-model.
 			{"create", "", "pods", "", namespace}, {"delete", "", "pods", "", namespace},
-			{"create", v1alpha1.Group, "prepulls", "", namespace}, // of spare copies
+			{"delete", v1alpha1.Group, "prepulls", "", namespace},
 		}},
 		{pacer, false, []right{
 			// A held deletion changes no workload.
@@ -190,6 +190,7 @@ func matrix(namespace string, people map[string]subject) []row {
 			{"create", "rbac.authorization.k8s.io", "rolebindings", "", own}, {"escalate", "rbac.authorization.k8s.io", "clusterroles", "", ""},
 			{"bind", "rbac.authorization.k8s.io", "clusterroles", "", ""}, {"impersonate", "", "users", "", ""}, {"impersonate", "", "serviceaccounts", "", own},
 			{"patch", v1alpha1.Group, "pullbudgets", "hub", ""}, {"create", v1alpha1.Group, "pacepolicies", "", ""},
+			{"create", v1alpha1.Group, "prepulls", "", namespace},
 		}},
 		// An admission policy limits its deletions to gated pods, which the case threat-model tries.
 		{failsafe, true, []right{

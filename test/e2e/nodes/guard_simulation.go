@@ -21,7 +21,7 @@ func (r *guardRun) simulate(ctx context.Context) (err error) {
 
 // simulatedPulls counts what [guardOutcome] counts. Without Pace no pod moves, so the served and the retried pulls are those that
 // are served by the end of the day. With Pace the run ends before quota returns, as the case does, because later pulls are those
-// of pods that were still gated, and of rebalancing.
+// of pods that were still gated.
 func (c guardCluster) simulatedPulls(ctx context.Context, quota int64, isPaced bool) (int, error) {
 	policy := "{name: none, unpaced: {}}"
 	horizon := 24 * time.Hour

@@ -13,7 +13,7 @@ import (
 )
 
 func onlyPullingFirst(o stage.Options) stage.Options {
-	o.Policy = &v1alpha1.PacePolicySpec{Mode: v1alpha1.Enforce, Placement: v1alpha1.InstalledPlacement(), PullFirst: &v1alpha1.PullFirst{Only: true}}
+	o.Policy = &v1alpha1.PacePolicySpec{Mode: v1alpha1.Enforce, PullFirst: &v1alpha1.PullFirst{Only: true}}
 	return o
 }
 

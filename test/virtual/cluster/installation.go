@@ -72,7 +72,7 @@ func paceObjects(installation Installation) (objects []client.Object, err error)
 	}
 	return append(objects, certificate, &v1alpha1.PacePolicy{
 		ObjectMeta: metav1.ObjectMeta{Name: "default"},
-		Spec:       v1alpha1.PacePolicySpec{Mode: v1alpha1.Enforce, Placement: v1alpha1.InstalledPlacement(), PullFirst: v1alpha1.InstalledPullFirst()},
+		Spec:       v1alpha1.PacePolicySpec{Mode: v1alpha1.Enforce, PullFirst: v1alpha1.InstalledPullFirst()},
 	}), nil
 }
 
