@@ -154,9 +154,6 @@ func (s *Scene) loseNode(ctx context.Context, policy scenario.Policy, release re
 	lost := built + time.Second
 	longer := *s.scenario
 	longer.Spec.Policies, longer.Spec.Goals = []scenario.Policy{policy}, nil
-	if policy.Unpaced == nil { // the restarts that spread the services again later replace no lost pod
-		longer.Spec.Horizon = lost + s.Window/2
-	}
 	longer.Spec.Timeline = slices.Concat(longer.Spec.Timeline, []scenario.Entry{
 		{At: built, AddNodes: &scenario.AddNodes{Pool: "builds", Count: remainingAt(release, built)}},
 		{At: lost, RemoveNodes: &scenario.RemoveNodes{Pool: "general", Count: 1}},
@@ -169,7 +166,7 @@ func (s *Scene) loseNode(ctx context.Context, policy scenario.Policy, release re
 	return Loss{Took: max(after.Took-lost, 0), Refused: after.Refused - int(release.Throttled)}, err
 }
 
-// remainingAt returns the quota that is left at a time. A run goes on after its release while Pace rebalances, so its last value may differ.
+// remainingAt returns the quota that is left at a time.
 func remainingAt(p report.Policy, at time.Duration) int {
 	quota := p.Series[slices.IndexFunc(p.Series, func(c report.Series) bool { return c.Kind == report.Remaining })]
 	remaining := 0

@@ -21,23 +21,28 @@ import (
 const (
 	app  = "web"
 	pods = 200
+	// members is the size of the StatefulSet. Its pods never share a node, so it has one for each node with the image.
+	members = 3
 	// limit is that of each case's registry. No pull comes back while a case runs.
 	limit = 10
 )
 
 // kind is a kind of workload, with the fields of its spec that make it create all pods at once.
-type kind struct{ apiVersion, name, spec, restartPolicy string }
+type kind struct {
+	apiVersion, name, spec, restartPolicy string
+	pods                                  int
+}
 
 // Plans returns the suite.
 func Plans() []stage.Plan {
 	newCase := func(name string, left int64, play stage.Play) stage.Case {
 		return stage.NewCase(name, stage.Options{Limit: limit, Taken: limit - left, Window: time.Hour}, play)
 	}
-	replicas := fmt.Sprintf("replicas: %d, selector: {matchLabels: {app: %s}}", pods, app)
-	deployment := kind{"apps/v1", "Deployment", replicas, "Always"}
-	job := kind{"batch/v1", "Job", fmt.Sprintf("parallelism: %d", pods), "Never"}
-	statefulSet := kind{"apps/v1", "StatefulSet", replicas + ", podManagementPolicy: Parallel", "Always"}
-	rollout := kind{"argoproj.io/v1alpha1", "Rollout", replicas + ", strategy: {canary: {}}", "Always"}
+	replicas := func(n int) string { return fmt.Sprintf("replicas: %d, selector: {matchLabels: {app: %s}}", n, app) }
+	deployment := kind{"apps/v1", "Deployment", replicas(pods), "Always", pods}
+	job := kind{"batch/v1", "Job", fmt.Sprintf("parallelism: %d", pods), "Never", pods}
+	statefulSet := kind{"apps/v1", "StatefulSet", replicas(members) + ", podManagementPolicy: Parallel", "Always", members}
+	rollout := kind{"argoproj.io/v1alpha1", "Rollout", replicas(pods) + ", strategy: {canary: {}}", "Always", pods}
 	setup := stage.Setup{
 		Machines:              2,
 		ControllerManagerArgs: []string{"--node-monitor-grace-period=2h"}, // no kubelet reports for the nodes
@@ -73,6 +78,9 @@ func (k kind) goesTo(warm ...int) stage.Play {
 				err = errors.Join(err, fmt.Errorf("%d pods are bound to %s, which lacks the image", count, name))
 			}
 		}
+		if len(bound) < len(names) {
+			err = errors.Join(err, fmt.Errorf("the pods are bound to %v, want all of %v", bound, names))
+		}
 		return err
 	}
 }
@@ -107,7 +115,7 @@ func (k kind) bind(ctx context.Context, s *stage.Stage, r *suite.Report) (map[st
 		return nil, err
 	}
 	all, err := s.AwaitPods(ctx, app, "all pods to be bound", func(all []corev1.Pod) bool {
-		return stage.Count(all, func(p *corev1.Pod) bool { return p.Spec.NodeName != "" }) == pods
+		return stage.Count(all, func(p *corev1.Pod) bool { return p.Spec.NodeName != "" }) == k.pods
 	})
 	if err != nil {
 		return nil, err

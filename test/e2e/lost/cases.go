@@ -5,13 +5,10 @@ package lost
 import (
 	"context"
 	"errors"
-	"slices"
 	"time"
 
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/e2e/suite"
 	"github.com/pullpace/pace/test/registry"
@@ -21,19 +18,13 @@ const nodes = 6
 
 // Plans returns the suite.
 func Plans() []stage.Plan {
-	quota := func(window time.Duration) stage.Options { return stage.Options{Limit: 10, Window: window} }
-	setup := stage.Setup{Machines: nodes}
-	return slices.Concat(
-		setup.Alone("it takes nodes away, also those of the controller",
-			stage.NewCase("drained", quota(3*time.Minute), drainDeployment).Measured(),
-			stage.NewCase("drained-unaware", quota(3*time.Minute), drainUnaware).Measured(),
-			stage.NewCase("drained-set", quota(time.Hour), drainStatefulSet).Measured(),
-			stage.NewCase("killed", quota(3*time.Minute), killNode).Measured(),
-			// The drains must end over 30 s before the quota returns, because Pace does not pack pods to avoid a shorter wait. The window
-			// also outlasts the 2 minutes for which rebalancing pauses if a drain undoes a move.
-			stage.NewCase("drained-in-turn", quota(3*time.Minute), drainInTurn).Within(8*time.Minute),
-			stage.Case{Name: "two-nodes", Run: loseRepeatedly, Patience: measuredLosses * time.Minute}.Measured(),
-		),
+	quota := stage.Options{Limit: nodes + soundNodes, Window: stage.PackingWindow}
+	return stage.Setup{Machines: nodes}.Alone("it takes nodes away, also those of the controller",
+		stage.NewCase("drained", quota, drainDeployment).Measured(),
+		stage.NewCase("drained-unaware", quota, drainUnaware).Measured(),
+		stage.NewCase("killed", quota, killNode).Measured(),
+		stage.NewCase("drained-in-turn", quota, drainInTurn),
+		stage.Case{Name: "repeated", Run: loseRepeatedly, Patience: measuredLosses * time.Minute}.Measured(),
 	)
 }
 
@@ -46,7 +37,7 @@ func drainInTurn(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	// Evicted pods are still there when their successors get a node, as those of most services are.
 	d.Spec.Template.Spec.TerminationGracePeriodSeconds = new(int64(5))
 	d.Spec.Template.Spec.Containers[0].Lifecycle = &corev1.Lifecycle{PreStop: &corev1.LifecycleHandler{Sleep: &corev1.SleepAction{Seconds: 2}}}
-	w, err := releaseLastPulls(ctx, s, r, d, 3)
+	w, err := releaseInPairs(ctx, s, r, d)
 	if err != nil {
 		return err
 	}
@@ -59,7 +50,7 @@ func drainInTurn(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 			return err
 		}
 	}
-	return errors.Join(w.earlierErr, w.checkSpreadAgain(ctx))
+	return errors.Join(w.earlierErr, s.Says(ctx, 0, []string{s.Name + "/deploy/" + app + ": to save pulls"}, "pace", "status", "-o", "wide"))
 }
 
 // drainDeployment drains the node with most pods of a Deployment.
@@ -68,7 +59,7 @@ func drainDeployment(ctx context.Context, s *stage.Stage, r *suite.Report) error
 	if err != nil {
 		return err
 	}
-	w, err := releaseLastPulls(ctx, s, r, d, 1)
+	w, err := releaseInPairs(ctx, s, r, d)
 	if err != nil {
 		return err
 	}
@@ -104,28 +95,6 @@ func drainUnaware(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	return nil
 }
 
-// drainStatefulSet drains the node with most pods of a StatefulSet. Pace cannot spread these again, so they share nodes only to
-// avoid a long wait. After the drain all share one, because a waiting pod would keep the later ones from being created.
-func drainStatefulSet(ctx context.Context, s *stage.Stage, r *suite.Report) error {
-	d, err := deployment(ctx, s)
-	if err != nil {
-		return err
-	}
-	// Otherwise, the old pods would keep running on their nodes until the quota returns, and nothing would be packed.
-	d.Annotations = map[string]string{v1alpha1.AnnotationPullFirst: string(v1alpha1.PullFirstNever)}
-	w, err := releaseLastPulls(ctx, s, r, &appsv1.StatefulSet{ObjectMeta: d.ObjectMeta, Spec: appsv1.StatefulSetSpec{
-		Replicas: d.Spec.Replicas, Selector: d.Spec.Selector, Template: d.Spec.Template,
-	}}, 2)
-	if err != nil {
-		return err
-	}
-	warnings := s.Kubectl(ctx, "get", "events", "-n", s.Name, "--field-selector", "involvedObject.kind=StatefulSet,type=Warning")
-	if err := warnings.Tells(0, "PackedUntilRollout"); err != nil {
-		return err
-	}
-	return w.drain(ctx)
-}
-
 // killNode turns off the node with most pods of a Deployment.
 func killNode(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	d, err := deployment(ctx, s)
@@ -138,7 +107,7 @@ func killNode(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 			Key: taint, Operator: corev1.TolerationOpExists, Effect: corev1.TaintEffectNoExecute, TolerationSeconds: new(int64(5)),
 		})
 	}
-	w, err := releaseLastPulls(ctx, s, r, d, 2)
+	w, err := releaseInPairs(ctx, s, r, d)
 	if err != nil {
 		return err
 	}

@@ -1,4 +1,3 @@
 // Package lost is the suite on lost nodes. Their pods must soon run again on nodes that have the
-// image, although the registry allows no pull. Afterwards they are spread again, unless their
-// owners protect them.
+// image, although the registry allows no pull. No node may get more than half of them.
 package lost

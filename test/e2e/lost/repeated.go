@@ -25,6 +25,8 @@ const (
 	lossKinds = 6
 	// measuredLosses is how many a benchmark plays. A delay that shows in one loss of ten is missed in 4 % of the runs.
 	measuredLosses = 30
+	// backWithin is ample for a busy machine, and far less than the wait for quota.
+	backWithin = 90 * time.Second
 )
 
 // lossKind is one way to lose a node. The kinds take turns.
@@ -40,7 +42,7 @@ func kindOfLoss(i int) lossKind {
 	return lossKind{replica: []string{"leader", "standby", "none"}[i%3], headersLie: i%2 == 1}
 }
 
-// loseRepeatedly drains one of the two nodes of a service again and again. Each loss has a registry host
+// loseRepeatedly drains one of the three nodes of a service again and again. Each loss has a registry host
 // of its own, so that nothing that Pace has learned helps it.
 func loseRepeatedly(ctx context.Context, lab *stage.Lab, r *suite.Report) error {
 	losses := lossKinds
@@ -55,11 +57,11 @@ func loseRepeatedly(ctx context.Context, lab *stage.Lab, r *suite.Report) error 
 		r.Note("429", refused)
 	}()
 	for i := range losses {
-		s, err := lab.New(ctx, fmt.Sprintf("%s-loss-%d", lab.Case, i+1), stage.Options{Limit: 12, Window: 90 * time.Second})
+		s, err := lab.New(ctx, fmt.Sprintf("%s-loss-%d", lab.Case, i+1), stage.Options{Limit: 12, Window: stage.PackingWindow})
 		if err != nil {
 			return err
 		}
-		took, err := loseOneOfTwo(ctx, s, kindOfLoss(i))
+		took, err := loseOneOfThree(ctx, s, kindOfLoss(i))
 		if err != nil {
 			return fmt.Errorf("loss %d, %+v: %w", i+1, kindOfLoss(i), err)
 		}
@@ -75,14 +77,14 @@ func loseRepeatedly(ctx context.Context, lab *stage.Lab, r *suite.Report) error 
 	return nil
 }
 
-// loseOneOfTwo runs a service on two nodes and drains one of them while no pull is served. It returns how long it took until
-// all pods were ready again.
-func loseOneOfTwo(ctx context.Context, s *stage.Stage, kind lossKind) (took time.Duration, err error) {
+// loseOneOfThree runs a service on three nodes and drains one of them while no pull is served. It returns how long it took until
+// each of the others had half of the pods.
+func loseOneOfThree(ctx context.Context, s *stage.Stage, kind lossKind) (took time.Duration, err error) {
 	lost, kept, err := chooseNodes(ctx, s, kind)
 	if err != nil {
 		return 0, err
 	}
-	if err := runOn(ctx, s, lost, kept); err != nil {
+	if err := runOn(ctx, s, append([]string{lost}, kept...)); err != nil {
 		return 0, err
 	}
 	if kind.headersLie {
@@ -95,22 +97,23 @@ func loseOneOfTwo(ctx context.Context, s *stage.Stage, kind lossKind) (took time
 	go func() {
 		drained <- s.Kubectl(ctx, "drain", lost, "--ignore-daemonsets", "--delete-emptydir-data").Tells(0)
 	}()
-	soon, cancel := context.WithTimeout(ctx, s.Options.Window)
+	soon, cancel := context.WithTimeout(ctx, backWithin)
 	defer cancel()
 	_, err = s.AwaitPods(soon, app, fmt.Sprintf("all pods to be ready on %s before the quota returns", kept), func(pods []corev1.Pod) bool {
-		return podsByNode(pods)[kept] == replicas
+		standing := stage.ReadyByNode(pods)
+		return standing[kept[0]] == replicas/2 && standing[kept[1]] == replicas/2
 	})
 	took = time.Since(began)
 	return took, errors.Join(err, <-drained, s.Kubectl(context.WithoutCancel(ctx), "uncordon", lost).Tells(0))
 }
 
-// runOn starts the service with half of its pods on each of two nodes. No other node gets the image.
-func runOn(ctx context.Context, s *stage.Stage, first, second string) (err error) {
+// runOn starts the service on some nodes. No other node gets the image.
+func runOn(ctx context.Context, s *stage.Stage, chosen []string) (err error) {
 	d, err := deployment(ctx, s)
 	if err != nil {
 		return err
 	}
-	others := slices.DeleteFunc(nodeNames(s), func(name string) bool { return name == first || name == second })
+	others := slices.DeleteFunc(nodeNames(s), func(name string) bool { return slices.Contains(chosen, name) })
 	if err := s.Kubectl(ctx, append([]string{"cordon"}, others...)...).Tells(0); err != nil {
 		return err
 	}
@@ -120,15 +123,14 @@ func runOn(ctx context.Context, s *stage.Stage, first, second string) (err error
 	if err := s.Client.Create(ctx, d); err != nil {
 		return err
 	}
-	_, err = s.AwaitPods(ctx, app, "half of the pods to be ready on each of two nodes", func(pods []corev1.Pod) bool {
-		standing := podsByNode(pods)
-		return standing[first] == replicas/2 && standing[second] == replicas/2
+	_, err = s.AwaitPods(ctx, app, "all pods to be ready, on each of the nodes", func(pods []corev1.Pod) bool {
+		return stage.Count(pods, ready) == replicas && stage.ReadyNodes(pods) == len(chosen)
 	})
 	return err
 }
 
-// chooseNodes waits until both replicas of the controller are ready. It returns the node to lose, and another one.
-func chooseNodes(ctx context.Context, s *stage.Stage, kind lossKind) (lost, kept string, err error) {
+// chooseNodes waits until both replicas of the controller are ready. It returns the node to lose, and two others.
+func chooseNodes(ctx context.Context, s *stage.Stage, kind lossKind) (lost string, kept []string, err error) {
 	nodeOf := map[string]string{}
 	err = stage.Poll(ctx, "a leader and a standby", func(ctx context.Context) (bool, string, error) {
 		clear(nodeOf)
@@ -149,12 +151,12 @@ func chooseNodes(ctx context.Context, s *stage.Stage, kind lossKind) (lost, kept
 		return len(pods) == 2 && len(nodeOf) == 2, fmt.Sprint(nodeOf), err
 	})
 	if err != nil {
-		return "", "", err
+		return "", nil, err
 	}
 	s.FavourControllers(ctx)
 	others := slices.DeleteFunc(nodeNames(s), func(name string) bool { return name == nodeOf["leader"] || name == nodeOf["standby"] })
-	nodeOf["none"] = others[1]
-	return nodeOf[kind.replica], others[0], nil
+	nodeOf["none"] = others[2]
+	return nodeOf[kind.replica], others[:2], nil
 }
 
 func nodeNames(s *stage.Stage) (names []string) {

@@ -13,7 +13,6 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/test/e2e/stage"
@@ -24,6 +23,8 @@ import (
 const (
 	app      = "web"
 	replicas = 8
+	// soundNodes is the fewest nodes of a sound spread, which has the pods in pairs.
+	soundNodes = replicas / 2
 	// readyWithin is how soon the pods of a lost node must be ready elsewhere.
 	readyWithin = 15 * time.Second
 )
@@ -52,21 +53,31 @@ func deployment(ctx context.Context, s *stage.Stage) (*appsv1.Deployment, error)
 	return d, nil
 }
 
+// releaseInPairs leaves a release just enough pulls for a sound spread, beyond which a rollout must not go.
+func releaseInPairs(ctx context.Context, s *stage.Stage, r *suite.Report, d *appsv1.Deployment) (*workload, error) {
+	w, err := releaseLastPulls(ctx, s, r, d, soundNodes)
+	if err != nil {
+		return nil, err
+	}
+	pods, err := s.Pods(ctx, app)
+	if most := stage.MostOnANode(pods); most > replicas/soundNodes {
+		return nil, fmt.Errorf("the rollout has put %d pods on %s, want pairs", most, w.fullestNode)
+	}
+	return w, err
+}
+
 // releaseLastPulls creates a workload and rolls out its next image while only so many pulls are
 // left.
-func releaseLastPulls(ctx context.Context, s *stage.Stage, r *suite.Report, object client.Object, left int64) (*workload, error) {
+func releaseLastPulls(ctx context.Context, s *stage.Stage, r *suite.Report, d *appsv1.Deployment, left int64) (*workload, error) {
 	w := &workload{Stage: s, report: r}
 	var err error
 	if w.witness, err = s.Witness(ctx); err != nil {
 		return nil, err
 	}
-	if err := errors.Join(s.Push(ctx, s.Image("next")), s.Client.Create(ctx, object)); err != nil {
+	if err := errors.Join(s.Push(ctx, s.Image("next")), s.Create(ctx, d)); err != nil {
 		return nil, err
 	}
-	name := "deployment/" + app
-	if _, set := object.(*appsv1.StatefulSet); set {
-		name = "statefulset/" + app
-	}
+	const name = "deployment/" + app
 	rolledOut := func() error { return s.Kubectl(ctx, "rollout", "status", name, "-n", s.Name).Tells(0) }
 	if err := rolledOut(); err != nil {
 		return nil, err
@@ -95,7 +106,7 @@ func (w *workload) findFullestNode(ctx context.Context, key string) error {
 	if err != nil {
 		return err
 	}
-	standing := podsByNode(pods)
+	standing := stage.ReadyByNode(pods)
 	for _, node := range slices.Sorted(maps.Keys(standing)) {
 		if standing[node] > standing[w.fullestNode] {
 			w.fullestNode = node
@@ -109,44 +120,6 @@ func (w *workload) findFullestNode(ctx context.Context, key string) error {
 		w.earlierErr = errors.Join(w.earlierErr, fmt.Errorf("the registry refused %d requests, want none", n))
 	}
 	return nil
-}
-
-// podsByNode counts the ready pods of each node.
-func podsByNode(pods []corev1.Pod) map[string]int {
-	standing := map[string]int{}
-	for i := range pods {
-		if ready(&pods[i]) {
-			standing[pods[i].Spec.NodeName]++
-		}
-	}
-	return standing
-}
-
-// checkSpreadAgain returns an error unless `status` names the crowded workload, and its 8 pods stand in pairs at most
-// within a window and 90 s. The quota returns within the window, and then four pods move, one about every 20 s.
-func (w *workload) checkSpreadAgain(ctx context.Context) error {
-	began := time.Now()
-	soon, cancel := context.WithTimeout(ctx, w.Options.Window+90*time.Second)
-	defer cancel()
-	err := stage.Poll(soon, "status to name the crowded workload", func(ctx context.Context) (bool, string, error) {
-		out := w.Kubectl(ctx, "pace", "status", "-o", "wide")
-		return strings.Contains(out.Unwrapped(), w.Name+"/deploy/"+app+": to save pulls"), out.String(), nil
-	})
-	if err != nil {
-		return err
-	}
-	var standing map[string]int
-	fewestReady := replicas
-	_, err = w.AwaitPods(soon, app, "the pods to have a sound spread", func(pods []corev1.Pod) bool {
-		standing, fewestReady = podsByNode(pods), min(fewestReady, stage.Count(pods, ready))
-		return stage.Count(pods, ready) == replicas && slices.Max(slices.Collect(maps.Values(standing))) <= 2
-	})
-	w.report.Note("spread", standing)
-	w.report.Note("spread_after", time.Since(began).Round(time.Second))
-	if n := w.Throttled(began); fewestReady < replicas-1 || n > 0 {
-		err = errors.Join(err, fmt.Errorf("%d pods were ready at the worst and %d requests refused, want %d and none", fewestReady, n, replicas-1))
-	}
-	return err
 }
 
 func (w *workload) drain(ctx context.Context) (err error) {
@@ -167,7 +140,7 @@ func (w *workload) drain(ctx context.Context) (err error) {
 // checkReadyElsewhere returns an error unless all pods become ready on other nodes, without a
 // request to the registry. lost is when Kubernetes began to replace them.
 func (w *workload) checkReadyElsewhere(ctx context.Context, lost time.Time) error {
-	_, err := w.AwaitPods(ctx, app, fmt.Sprintf("all pods to be ready again after %s went", w.fullestNode), func(pods []corev1.Pod) bool {
+	pods, err := w.AwaitPods(ctx, app, fmt.Sprintf("all pods to be ready again after %s went", w.fullestNode), func(pods []corev1.Pod) bool {
 		if !w.unaware {
 			w.useUpLimit() // also pulls that came back meanwhile
 		}
@@ -177,6 +150,9 @@ func (w *workload) checkReadyElsewhere(ctx context.Context, lost time.Time) erro
 	w.report.Note("back_after", took)
 	if took > readyWithin {
 		w.report.Miss(fmt.Errorf("all pods were ready again after %s, want at most %s", took, readyWithin))
+	}
+	if most := stage.MostOnANode(pods); most > replicas/2 {
+		err = errors.Join(err, fmt.Errorf("a node has %d of %d pods after the loss, want half at most", most, replicas))
 	}
 	asked := w.Own()
 	asked.Kind, asked.NotBefore = registry.ManifestGET, lost

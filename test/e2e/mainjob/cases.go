@@ -75,7 +75,9 @@ func queueCases() []stage.Case {
 		stage.NewCase("fair-share", stage.Options{Limit: stage.Nodes, Window: 2 * stage.Window, Taken: stage.Nodes}, fairShare),
 		stage.NewCase("first-in-line", stage.Options{Window: 2 * time.Minute}, firstInLine),
 		stage.NewCase("told-once", stage.Options{Window: 3 * time.Minute}, toldOnce),
-		stage.NewCase("follow-the-image", followingStage, followTheImage),
+		{Name: "follow-the-image", Run: followTheImage},
+		stage.NewCase("scaled-down", stage.Options{Limit: 2, Window: anHour}, scaledDown),
+		stage.NewCase("foreign-private-image", onePrivatePull(), foreignPrivateImage),
 	}
 }
 

@@ -170,11 +170,11 @@ func (n newcomer) useLaterRegistry(ctx context.Context) error {
 }
 
 // rollOutFromNewRegistry rolls a service out from a registry that allows two pulls and that no pod has used before. None
-// may be refused.
+// may be refused. A rollout keeps its eight pods in pairs, so two nodes have to wait for the next window.
 func (n newcomer) rollOutFromNewRegistry(ctx context.Context, app string) error {
 	host := n.Name + "-new.hub.test"
 	if _, err := n.AddHost(registry.HostConfig{Name: host, Dialect: dialect.DockerHub, Denial: registry.HubDenial(), Limiters: []registry.Limiter{{
-		Spec: limit.Spec{Kind: limit.RollingLog, Limit: 2, Window: anHour}, Per: registry.PerEgressIP, Counts: registry.CountsManifestGET,
+		Spec: limit.Spec{Kind: limit.RollingLog, Limit: 2, Window: 2 * stage.Window}, Per: registry.PerEgressIP, Counts: registry.CountsManifestGET,
 	}}}); err != nil {
 		return err
 	}

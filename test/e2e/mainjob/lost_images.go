@@ -31,12 +31,11 @@ const (
 // lostImageCases have an ample quota, so that only the lost image gives Pace a reason to act.
 func lostImageCases() []stage.Case {
 	const ample = 1000
-	// Rebalancing needs a probe result from the current window, and an idle account is probed every 5 minutes.
-	private := stage.Options{Limit: ample, Window: 6 * time.Minute, Login: true, Strict: true}
+	private := stage.Options{Limit: ample, Login: true, Strict: true}
 	return []stage.Case{
 		stage.NewCase("follow-deleted-image", stage.Options{Limit: ample}, followDeletedImage),
 		stage.NewCase("follow-closed-repository", stage.Options{Limit: ample}, followClosedRepository).Nightly(),
-		stage.NewCase("follow-revoked-secret", private, followRevokedSecret).Within(8 * time.Minute).Nightly(),
+		stage.NewCase("follow-revoked-secret", private, followRevokedSecret).Nightly(),
 		stage.NewCase("follow-revoked-node-login", stage.Options{Limit: ample, Fixed: true, NoBudget: true}, followRevokedNodeLogin).Nightly(),
 	}
 }
@@ -54,28 +53,17 @@ func followClosedRepository(ctx context.Context, s *stage.Stage, r *suite.Report
 	})
 }
 
-// followRevokedSecret also makes the credentials valid again. The pods must then be rebalanced.
 func followRevokedSecret(ctx context.Context, s *stage.Stage, r *suite.Report) error {
-	const token = "deploy token" // Pace keeps its own password, because it rebalances only while it can probe the quota
+	const token = "deploy token" // Pace keeps its own password, so its probes go on
 	s.Tokens.SetPasswords(s.Name, stage.Password, token)
 	if err := s.Client.Update(ctx, ground.NewPullSecret(s.Name, s.Name, s.Host.Name(), s.Name, token)); err != nil {
 		return err
 	}
-	err := growAfterLoss(ctx, s, r, func() error {
+	return growAfterLoss(ctx, s, r, func() error {
 		s.Tokens.SetPasswords(s.Name, stage.Password)
 		s.Tokens.Revoke()
 		return nil
 	})
-	if err != nil {
-		return err
-	}
-	s.Tokens.SetPasswords(s.Name, stage.Password, token)
-	began := time.Now()
-	_, err = s.AwaitPods(ctx, growingApp, "the pods to run on more nodes", func(pods []corev1.Pod) bool {
-		return stage.Count(pods, stage.Ready) == podsAfter && stage.ReadyNodes(pods) > podsBefore
-	})
-	r.Note("spread_after", time.Since(began).Round(time.Second))
-	return err
 }
 
 // followRevokedNodeLogin uses a registry for which the nodes' runtime has credentials, so that pods need no pull secret.
@@ -116,8 +104,8 @@ func unauthorized() registry.Fault {
 	return registry.Refusing(registry.Denial{Status: http.StatusUnauthorized, Code: "UNAUTHORIZED", Message: "authentication required"})
 }
 
-// growAfterLoss scales a service up after lose has taken its image away. All of its pods must start, while a namesake in another
-// namespace gets no node from Pace.
+// growAfterLoss scales a service up after lose has taken its image away. All of its pods must start, at most half of them on
+// one node, while a namesake in another namespace gets no node from Pace.
 func growAfterLoss(ctx context.Context, s *stage.Stage, r *suite.Report, lose func() error) error {
 	d, err := s.Deployment(ctx, growingApp, podsBefore)
 	if err != nil {
@@ -150,6 +138,10 @@ func growAfterLoss(ctx context.Context, s *stage.Stage, r *suite.Report, lose fu
 	r.Note("ready_after", time.Since(began).Round(time.Second))
 	failed, err := witness.FailedPods()
 	r.Note("refused_pods", len(failed))
+	r.Note("pods", stage.ReadyByNode(pods))
+	if most := stage.MostOnANode(pods); most > podsAfter/2 {
+		err = errors.Join(err, fmt.Errorf("one node has %d of %d pods, want half at most", most, podsAfter))
+	}
 	if stage.Count(pods, gate.Placed) == 0 {
 		err = errors.Join(err, errors.New("no pod got its node from Pace, so the case shows nothing"))
 	}

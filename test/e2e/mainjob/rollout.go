@@ -13,7 +13,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/e2e/suite"
 )
@@ -50,14 +49,9 @@ func paced(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 // minNodes is the default of placement.minNodes: on how many nodes pods stand at least.
 const minNodes = 3
 
-// followingStage begins with one pull too few for a pull on each node. The case ends within five minutes, so the wait for more
-// is at least five, which is above the price of packing its pods. Pace probes an idle account 12 times in a window, and the
-// case waits for two such probes: with a window of an hour, one of them could take all of its time.
-var followingStage = stage.Options{Limit: minNodes, Window: 10 * time.Minute}
-
-// followTheImage starts two pods for each node, three times. With three pulls left they use three nodes, even if they
+// followTheImage starts two pods for each node, three times. With three pulls an hour they use three nodes, even if they
 // prefer separate nodes, as many charts say. They use all nodes only if they must be spread evenly.
-func followTheImage(ctx context.Context, s *stage.Stage, r *suite.Report) error {
+func followTheImage(ctx context.Context, lab *stage.Lab, r *suite.Report) error {
 	like := &metav1.LabelSelector{MatchLabels: map[string]string{"app": "apart"}}
 	apart := func(p *corev1.PodSpec) {
 		p.TopologySpreadConstraints = nil
@@ -66,7 +60,6 @@ func followTheImage(ctx context.Context, s *stage.Stage, r *suite.Report) error 
 				Weight: 100, PodAffinityTerm: corev1.PodAffinityTerm{TopologyKey: corev1.LabelHostname, LabelSelector: like}}}}}
 	}
 	var wrong error
-	var charged int64
 	for _, w := range []struct {
 		app   string
 		edit  func(*corev1.PodSpec)
@@ -76,18 +69,15 @@ func followTheImage(ctx context.Context, s *stage.Stage, r *suite.Report) error 
 		{"apart", apart, minNodes},
 		{"even", func(*corev1.PodSpec) {}, stage.Nodes},
 	} {
+		s, err := lab.New(ctx, lab.Case+"-"+w.app, stage.Options{Limit: w.pulls, Window: anHour})
+		if err != nil {
+			return err
+		}
 		d, err := s.Deployment(ctx, w.app, 2*stage.Nodes)
 		if err != nil {
 			return err
 		}
 		w.edit(&d.Spec.Template.Spec)
-		// Until a probe shows the earlier pulls, Pace also subtracts them from the new quota.
-		if err := s.AwaitAccount(ctx, "the earlier pulls to be settled", func(a v1alpha1.AccountStatus) bool {
-			return a.Limit-a.Remaining == charged && a.Reserved == 0
-		}); err != nil {
-			return err
-		}
-		s.Host.SetLimit(0, charged+w.pulls)
 		if err := s.Create(ctx, d); err != nil {
 			return err
 		}
@@ -95,13 +85,13 @@ func followTheImage(ctx context.Context, s *stage.Stage, r *suite.Report) error 
 			return err
 		}
 		got := s.Charges(w.app)
-		charged += got
 		r.Note(w.app, got)
 		if got != w.pulls {
 			wrong = errors.Join(wrong, fmt.Errorf("%d pods of %s were %d pulls, want %d", 2*stage.Nodes, w.app, got, w.pulls))
 		}
+		wrong = errors.Join(wrong, s.CheckNoneRefused())
 	}
-	return errors.Join(wrong, s.CheckNoneRefused())
+	return wrong
 }
 
 // ownSteps rolls out 8 pods that become available only after half a minute, with enough pulls for

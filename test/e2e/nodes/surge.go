@@ -104,13 +104,20 @@ func (s *scene) awaitServices(ctx context.Context, want int, goal string, match 
 
 // finishSurge waits until all pods are ready. Without Pace, back-offs drag on for many windows, so there a pod counts as ready one
 // minute after the first window. That favors the run without Pace.
-func (s *scene) finishSurge(ctx context.Context, want int) (o surgeOutcome, err error) {
+func (s *scene) finishSurge(ctx context.Context, want int) (surgeOutcome, error) {
+	return s.measureSurge(ctx, want, func(p *corev1.Pod) bool {
+		return p.Spec.NodeName != "" && time.Since(p.CreationTimestamp.Time) > s.Options.Window+time.Minute
+	})
+}
+
+// measureSurge waits until all pods are ready. Without Pace, a pod that is given up on counts as ready too.
+func (s *scene) measureSurge(ctx context.Context, want int, isGivenUp func(*corev1.Pod) bool) (o surgeOutcome, err error) {
 	marked := map[types.UID]bool{}
 	pods, err := s.awaitServices(ctx, want, "ready", func(p *corev1.Pod) bool {
 		if gate.RequestsNode(p) {
 			marked[p.UID] = true
 		}
-		return stage.Ready(p) || (s.Options.NotPaced && p.Spec.NodeName != "" && time.Since(p.CreationTimestamp.Time) > s.Options.Window+time.Minute)
+		return stage.Ready(p) || (s.Options.NotPaced && isGivenUp(p))
 	})
 	pairs := map[[2]string]bool{}
 	for _, p := range pods {

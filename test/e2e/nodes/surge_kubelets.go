@@ -12,6 +12,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/e2e/suite"
 )
@@ -89,5 +90,5 @@ func (s *scene) surgeOnto(ctx context.Context, like *corev1.Node) (surgeOutcome,
 	if err := errors.Join(err, taint(booting+"-")); err != nil {
 		return surgeOutcome{}, err
 	}
-	return s.finishSurge(ctx, fewServices*each)
+	return s.measureSurge(ctx, fewServices*each, inspect.PullFails) // no quota returns during the case
 }

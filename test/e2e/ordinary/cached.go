@@ -9,7 +9,6 @@ import (
 	"strings"
 	"time"
 
-	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -171,37 +170,5 @@ func startWithDevices(ctx context.Context, s *stage.Stage, _ *suite.Report) erro
 		return err
 	}
 	_, err = awaitWithoutFailure(ctx, s, 3)
-	return err
-}
-
-func startWithVolumes(ctx context.Context, s *stage.Stage, _ *suite.Report) error {
-	const replicas = 3
-	size := corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("1Mi")}
-	modes := []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce}
-	for i := range replicas {
-		volume := &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprint(s.Name, "-", i)}, Spec: corev1.PersistentVolumeSpec{
-			Capacity: size, AccessModes: modes, StorageClassName: s.Name,
-			PersistentVolumeSource: corev1.PersistentVolumeSource{HostPath: &corev1.HostPathVolumeSource{Path: "/tmp"}},
-		}}
-		if err := s.Client.Create(ctx, volume); err != nil {
-			return err
-		}
-	}
-	template, err := cacheImage(ctx, s, nil)
-	if err != nil {
-		return err
-	}
-	template.Spec.RestartPolicy = corev1.RestartPolicyAlways
-	set := &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Namespace: s.Name, Name: task}, Spec: appsv1.StatefulSetSpec{
-		Replicas: new(int32(replicas)), Selector: &metav1.LabelSelector{MatchLabels: template.Labels}, Template: template,
-		VolumeClaimTemplates: []corev1.PersistentVolumeClaim{{
-			ObjectMeta: metav1.ObjectMeta{Name: "data"},
-			Spec:       corev1.PersistentVolumeClaimSpec{AccessModes: modes, StorageClassName: &s.Name, Resources: corev1.VolumeResourceRequirements{Requests: size}},
-		}},
-	}}
-	if err := s.Client.Create(ctx, set); err != nil {
-		return err
-	}
-	_, err = awaitWithoutFailure(ctx, s, replicas)
 	return err
 }

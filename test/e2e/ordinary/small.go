@@ -23,8 +23,8 @@ const (
 
 func smallQuota() stage.Options { return stage.Options{Limit: 12, Window: 90 * time.Second} }
 
-// rollOutSmallServices rolls out services with an emptyDir. Pace never evicts such pods, so it could not undo concentrating
-// them, and a wait of 90 s is not worth that. The same rollout runs without Pace at the same time, on its own registry.
+// rollOutSmallServices rolls out services whose sound spread is a node for each pod, so Pace must not pack them. The same rollout
+// runs without Pace at the same time, on its own registry.
 func rollOutSmallServices(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	unpaced := smallQuota()
 	unpaced.NotPaced = true
@@ -36,7 +36,7 @@ func rollOutSmallServices(ctx context.Context, s *stage.Stage, r *suite.Report) 
 	apps := serviceNames("app", smallServices)
 	for _, side := range []*stage.Stage{control, s} {
 		for _, app := range apps {
-			if err := deploy(ctx, side, app, smallReplicas, withEmptyDir, withImage(stage.Unmetered)); err != nil {
+			if err := deploy(ctx, side, app, smallReplicas, withImage(stage.Unmetered)); err != nil {
 				return err
 			}
 		}

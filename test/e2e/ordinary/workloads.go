@@ -54,8 +54,8 @@ func withConfigMap(t *corev1.PodTemplateSpec) {
 	mount(t, corev1.VolumeSource{ConfigMap: &corev1.ConfigMapVolumeSource{LocalObjectReference: corev1.LocalObjectReference{Name: configMap}}})
 }
 
-func withEmptyDir(t *corev1.PodTemplateSpec) {
-	mount(t, corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}})
+func withHostPath(t *corev1.PodTemplateSpec) {
+	mount(t, corev1.VolumeSource{HostPath: &corev1.HostPathVolumeSource{Path: "/tmp"}})
 }
 
 func mount(t *corev1.PodTemplateSpec, source corev1.VolumeSource) {

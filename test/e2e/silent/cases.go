@@ -136,8 +136,7 @@ func outage(ctx context.Context, lab *stage.Lab, r *suite.Report) error {
 // narrowLink releases new images of all services through a shared link. 32 pulls of 8 MiB at 15 Mbit/s need 143 s.
 //
 // A rolling update starts half of the pods at once, before any stall can be seen, so the first release with Pace gains less than
-// the second. There a sound spread needs 16 to 20 of the 32 pulls. The expected wait is near the price of packing further, so Pace
-// does that only in some runs. A test only has the first release end.
+// the second. There a sound spread needs 16 to 20 of the 32 pulls. A test only has the first release end.
 func narrowLink(ctx context.Context, lab *stage.Lab, r *suite.Report) error {
 	const layer, megabitsPerSecond = 8 << 20, 15
 	firstRelease := func(s *scene, key string) (result, error) {

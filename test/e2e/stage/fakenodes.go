@@ -39,6 +39,9 @@ func FakeNode(name string, readyAfter time.Duration) *corev1.Node {
 	}
 }
 
+// FakeWorker returns the name of one of the nodes of [Setup.FakeWorkers], counted from 0.
+func FakeWorker(i int) string { return fmt.Sprint("fake-", i+1) }
+
 func (s Setup) addFakeWorkers(ctx context.Context, l *Lab) error {
 	if !s.FakeWorkers {
 		return nil
@@ -49,7 +52,7 @@ func (s Setup) addFakeWorkers(ctx context.Context, l *Lab) error {
 		l.Kubectl(ctx, "label", "nodes", "--all", corev1.LabelHostname+"-").Tells(0),
 	)
 	for i := range Nodes {
-		err = errors.Join(err, l.Client.Create(ctx, FakeNode(fmt.Sprint("fake-", i+1), time.Second)))
+		err = errors.Join(err, l.Client.Create(ctx, FakeNode(FakeWorker(i), time.Second)))
 	}
 	if err != nil {
 		return err

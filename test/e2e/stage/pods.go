@@ -117,15 +117,26 @@ func Ready(p *corev1.Pod) bool {
 	})
 }
 
-// ReadyNodes returns on how many nodes one of those pods is Ready and not being deleted.
-func ReadyNodes(pods []corev1.Pod) int {
-	nodes := map[string]bool{}
+// ReadyByNode counts, for each node, the pods that are Ready and not being deleted.
+func ReadyByNode(pods []corev1.Pod) map[string]int {
+	counts := map[string]int{}
 	for i := range pods {
 		if p := &pods[i]; Ready(p) && p.DeletionTimestamp == nil {
-			nodes[p.Spec.NodeName] = true
+			counts[p.Spec.NodeName]++
 		}
 	}
-	return len(nodes)
+	return counts
+}
+
+// ReadyNodes returns how many nodes have such a pod.
+func ReadyNodes(pods []corev1.Pod) int { return len(ReadyByNode(pods)) }
+
+// MostOnANode returns how many such pods the fullest node has.
+func MostOnANode(pods []corev1.Pod) (most int) {
+	for _, n := range ReadyByNode(pods) {
+		most = max(most, n)
+	}
+	return most
 }
 
 // Held reports whether the pod waits behind Pace's gate.
