@@ -129,7 +129,7 @@ func (o *doctorOptions) run(ctx context.Context, c *cluster.Cluster) error {
 	if err != nil && !apierrors.IsForbidden(err) { // the diagnosis names what the user may not read
 		o.s.Notef("warning: cannot tell which services are down: %v", o.s.ExplainError(err))
 	}
-	diagnosis := doctor.DiagnoseWithLimit(snapshot, scope, o.statedLimit)
+	diagnosis := doctor.Diagnose(snapshot, scope, o.statedLimit)
 	if !o.out.ForPeople() { // pages get the flags when they are printed
 		for i, fix := range diagnosis.Fixes {
 			diagnosis.Fixes[i].Change = o.s.InSameCluster(fix.Change)

@@ -302,11 +302,6 @@ func (f *Failsafe) OnlyPods(only bool) *Failsafe {
 	return f
 }
 
-// FreeAll is [Failsafe.FreeAll] for a new failsafe.
-func FreeAll(ctx context.Context, c client.Client, events recorder.EventRecorder) (int, error) {
-	return Beside(c, events, clock.RealClock{}).FreeAll(ctx)
-}
-
 // FreeAll frees everything that Pace holds, at once. It is for the removal of Pace. It returns how many objects that
 // were, when nothing is held any more or ctx ends.
 func (f *Failsafe) FreeAll(ctx context.Context) (int, error) {

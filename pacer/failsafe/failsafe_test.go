@@ -25,6 +25,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/tools/events"
+	"k8s.io/utils/clock"
 	clocktesting "k8s.io/utils/clock/testing"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
@@ -429,7 +430,7 @@ func TestALeavingFailsafeFreesNoPodOfTheNextInstallation(t *testing.T) {
 func TestFreeAllEndsWhenNothingIsHeld(t *testing.T) {
 	t.Parallel()
 	b := makeBench(t, pods(5)...)
-	if n, err := FreeAll(t.Context(), b.client, events.NewFakeRecorder(10)); n != 5 || err != nil || len(b.marked()) != 5 {
+	if n, err := Beside(b.client, events.NewFakeRecorder(10), clock.RealClock{}).FreeAll(t.Context()); n != 5 || err != nil || len(b.marked()) != 5 {
 		t.Errorf("let %d go: %v, marked %v; want 5", n, err, b.marked())
 	}
 }

@@ -11,9 +11,6 @@ import (
 // MaxHostnames is how many nodes one affinity term lists at most: the API server limits the size of an object.
 const MaxHostnames = 50
 
-// MaxExcluded is how many nodes one affinity term avoids at most: up to 13 KiB, as a label's value has up to 63 characters.
-const MaxExcluded = 200
-
 // The weights of the preferred terms that a release adds.
 const (
 	// heaviest is the most that the API server allows. Only the term of [standIn] has it.

@@ -279,9 +279,6 @@ func Obey(d *appsv1.Deployment) bool {
 	return !apiequality.Semantic.DeepEqual(before, d)
 }
 
-// Follow is another name for Obey.
-func Follow(d *appsv1.Deployment) bool { return Obey(d) }
-
 // Heal repairs a Deployment that has our marks but no saved fields that can be read. It takes them from a ReplicaSet,
 // which has a copy of the annotation. Without one the Deployment gets the default deadline. Heal returns false if
 // there was nothing to repair.

@@ -34,22 +34,6 @@ func (s Situation) Judge() core.Reason {
 	return ""
 }
 
-// Admission is a [Situation] with functions for what is costly to know. Passes may be nil.
-type Admission struct {
-	Enforced, Watched, Exempt, Full bool
-	Hopeless                        func() bool
-	Passes                          func() core.Reason
-}
-
-// Judge returns why the pods are not held, or nothing if they are.
-func (a Admission) Judge() core.Reason {
-	reason := Situation{a.Enforced, a.Watched, a.Exempt, a.Full, a.Hopeless != nil && a.Hopeless()}.Judge()
-	if reason == "" && a.Passes != nil {
-		return a.Passes()
-	}
-	return reason
-}
-
 // Hopeless reports whether waiting would not help a pod, because all accounts that its pulls draw on are hopeless.
 // accounts has those of each image.
 func Hopeless[A any](accounts [][]A, hopeless func(A) bool) bool {

@@ -114,20 +114,6 @@ func (t *Tally) countPod(now time.Time, workload string, newRollout bool) {
 	t.workloads[workload]++
 }
 
-// Within returns the sum of the hours that reach into the last d. It knows a day at most.
-func (t *Tally) Within(now time.Time, d time.Duration) Counts {
-	var c Counts
-	for _, h := range t.Hours {
-		if h.Start.Add(time.Hour).After(now.Add(-d)) {
-			c.Pods, c.Rollouts, c.Nothing = c.Pods+h.Pods, c.Rollouts+h.Rollouts, c.Nothing+h.Nothing
-			c.Throttled, c.Saved, c.Paged = c.Throttled+h.Throttled, c.Saved+h.Saved, c.Paged+h.Paged
-			c.Evicted += h.Evicted
-			c.noteLongest(h.Longest, h.Whose)
-		}
-	}
-	return c
-}
-
 // Top returns the n workloads with the most pods that would have waited.
 func (t *Tally) Top(n int) []Workload {
 	var all []Workload

@@ -8,7 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-func TestTallyWithin(t *testing.T) {
+func TestATallyKeepsTheHoursOfADay(t *testing.T) {
 	t.Parallel()
 	tally := NewTally(start)
 	// One pod an hour for two days. The pod of hour 7 waits for 7 minutes, and so on.
@@ -17,23 +17,13 @@ func TestTallyWithin(t *testing.T) {
 		tally.countPod(now, "Deployment/shop/web", h == 0)
 		tally.count(now, func(c *Counts) { c.noteLongest(time.Duration(h)*time.Minute, fmt.Sprint("hour ", h)) })
 	}
-	now := start.Add(48 * time.Hour)
-	tests := map[string]struct {
-		within time.Duration
-		want   Counts
-	}{
-		"nothing":       {0, Counts{}},
-		"an hour":       {time.Hour, Counts{Pods: 1, Longest: 47 * time.Minute, Whose: "hour 47"}},
-		"half a day":    {12 * time.Hour, Counts{Pods: 12, Longest: 47 * time.Minute, Whose: "hour 47"}},
-		"a day":         {24 * time.Hour, Counts{Pods: 24, Longest: 47 * time.Minute, Whose: "hour 47"}},
-		"no more known": {40 * time.Hour, Counts{Pods: 25, Longest: 47 * time.Minute, Whose: "hour 47"}},
+	var want []Hour
+	for h := 23; h < 48; h++ { // 24 whole hours, and the one that has begun
+		counts := Counts{Pods: 1, Longest: time.Duration(h) * time.Minute, Whose: fmt.Sprint("hour ", h)}
+		want = append(want, Hour{Start: start.Add(time.Duration(h) * time.Hour), Counts: counts})
 	}
-	for name, tc := range tests {
-		t.Run(name, func(t *testing.T) {
-			if diff := cmp.Diff(tc.want, tally.Within(now, tc.within)); diff != "" {
-				t.Errorf("counts (-want +got):\n%s", diff)
-			}
-		})
+	if diff := cmp.Diff(want, tally.Hours); diff != "" {
+		t.Errorf("hours (-want +got):\n%s", diff)
 	}
 	if want := (Counts{Pods: 48, Rollouts: 1, Longest: 47 * time.Minute, Whose: "hour 47"}); tally.Total != want {
 		t.Errorf("total %+v, want %+v", tally.Total, want)

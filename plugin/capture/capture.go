@@ -92,25 +92,7 @@ func newCapture(c Cluster, names Names) *capture {
 	return s
 }
 
-// Scenario returns the cluster as a scenario file. name is the name of the scenario.
-func Scenario(c Cluster, name string, names Names) []byte {
-	text, _ := Planned(c, name, names, Plan{}) // an empty plan fits any cluster
-	return text
-}
-
-// Planned is Scenario with the events of a plan. The error says why the plan does not fit the cluster.
-func Planned(c Cluster, name string, names Names, plan Plan) ([]byte, error) {
-	return fileOf(Draft(c, name, names, plan))
-}
-
-func fileOf(d *draft.Scenario, err error) ([]byte, error) {
-	if err != nil {
-		return nil, err
-	}
-	return d.YAML(), nil
-}
-
-// Draft returns the scenario that [Planned] prints.
+// Draft returns the cluster as a scenario of that name, with the events of a plan. The error says why the plan does not fit the cluster.
 func Draft(c Cluster, name string, names Names, plan Plan) (*draft.Scenario, error) {
 	return names.inOrder(func(names Names) (*draft.Scenario, error) {
 		s := read(c, names)

@@ -109,7 +109,7 @@ func cluster() capture.Cluster {
 // TestScenario compares the whole file. Look at testdata/monday.yaml to see what people get.
 func TestScenario(t *testing.T) {
 	t.Parallel()
-	got := capture.Scenario(cluster(), "monday", capture.Plain())
+	got := scenarioFile(cluster(), "monday", capture.Plain())
 	if *update {
 		if err := os.WriteFile("testdata/monday.yaml", got, 0o644); err != nil {
 			t.Fatal(err)
@@ -137,7 +137,7 @@ func decoded(t *testing.T, text []byte) *scenario.Scenario {
 func TestScenarioRuns(t *testing.T) {
 	t.Parallel()
 	for name, names := range map[string]capture.Names{"plain": capture.Plain(), "anonymous": capture.Anonymous([]byte("salt"))} {
-		s := decoded(t, capture.Scenario(cluster(), "monday", names))
+		s := decoded(t, scenarioFile(cluster(), "monday", names))
 		result, err := simulate.Run(t.Context(), s, simulate.Options{Workers: 1})
 		if err != nil {
 			t.Errorf("%s: %v", name, err)
@@ -151,7 +151,7 @@ func TestScenarioRuns(t *testing.T) {
 // TestAnonymousNamesNothing checks that no word of the cluster is in an anonymous file.
 func TestAnonymousNamesNothing(t *testing.T) {
 	t.Parallel()
-	text := string(capture.Scenario(cluster(), "monday", capture.Anonymous([]byte("salt"))))
+	text := string(scenarioFile(cluster(), "monday", capture.Anonymous([]byte("salt"))))
 	for _, word := range []string{
 		"shop", "web", "acme", "proxy", "train", "agent", "docker", "ghcr", "quay", "corp", "general", "gpu", "m6i", "eu-1", "nat-", "node-1",
 		"corp-login", "secretive", "team", "high", "kube-system", "ml/", "etcd", "mirror.",
@@ -160,7 +160,7 @@ func TestAnonymousNamesNothing(t *testing.T) {
 			t.Errorf("the file says %q:\n%s", word, text)
 		}
 	}
-	if other := string(capture.Scenario(cluster(), "monday", capture.Anonymous([]byte("pepper")))); other == text {
+	if other := string(scenarioFile(cluster(), "monday", capture.Anonymous([]byte("pepper")))); other == text {
 		t.Error("another salt names things alike")
 	}
 }
@@ -168,7 +168,7 @@ func TestAnonymousNamesNothing(t *testing.T) {
 // TestAnonymousKeepsStructureAndSizes compares both files without their names.
 func TestAnonymousKeepsStructureAndSizes(t *testing.T) {
 	t.Parallel()
-	plain, hidden := decoded(t, capture.Scenario(cluster(), "monday", capture.Plain())), decoded(t, capture.Scenario(cluster(), "monday", capture.Anonymous([]byte("salt"))))
+	plain, hidden := decoded(t, scenarioFile(cluster(), "monday", capture.Plain())), decoded(t, scenarioFile(cluster(), "monday", capture.Anonymous([]byte("salt"))))
 	if diff := cmp.Diff(shape(plain), shape(hidden)); diff != "" {
 		t.Errorf("(-plain +anonymous)\n%s", diff)
 	}
@@ -208,14 +208,14 @@ func shape(s *scenario.Scenario) []string {
 // Even an empty cluster, and one without any labels, give a file that says what is missing.
 func TestPoorClusters(t *testing.T) {
 	t.Parallel()
-	if _, err := scenario.Decode(capture.Scenario(capture.Cluster{}, "empty", capture.Plain())); err == nil || !strings.Contains(err.Error(), "there is nothing to simulate") {
+	if _, err := scenario.Decode(scenarioFile(capture.Cluster{}, "empty", capture.Plain())); err == nil || !strings.Contains(err.Error(), "there is nothing to simulate") {
 		t.Errorf("an empty cluster: %v, want that there is nothing to simulate", err)
 	}
 	bare := capture.Cluster{
 		Nodes: []corev1.Node{{ObjectMeta: metav1.ObjectMeta{Name: "a"}}},
 		Pods:  []corev1.Pod{pod("x", "p", "a", metav1.OwnerReference{Kind: "ReplicaSet", Name: "r"}, "busybox")},
 	}
-	s := decoded(t, capture.Scenario(bare, "bare", capture.Plain()))
+	s := decoded(t, scenarioFile(bare, "bare", capture.Plain()))
 	if got := s.Spec.NodePools[0]; got.Name != "nodes" || got.PodsPerNode != 1 {
 		t.Errorf("pool is %+v, want one of nodes with the room of what runs", got)
 	}
@@ -236,4 +236,18 @@ func TestAnUpgradeReplacesNodes(t *testing.T) {
 	if _, err := capture.Upgrade(cluster(), func(*corev1.Node) bool { return false }, 2); err == nil {
 		t.Error("an upgrade of no node is simulated")
 	}
+}
+
+// scenarioFile returns the cluster as a scenario file without events.
+func scenarioFile(c capture.Cluster, name string, names capture.Names) []byte {
+	text, _ := plannedFile(c, name, names, capture.Plan{}) // an empty plan fits any cluster
+	return text
+}
+
+func plannedFile(c capture.Cluster, name string, names capture.Names, plan capture.Plan) ([]byte, error) {
+	d, err := capture.Draft(c, name, names, plan)
+	if err != nil {
+		return nil, err
+	}
+	return d.YAML(), nil
 }

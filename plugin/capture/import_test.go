@@ -61,11 +61,11 @@ func (q question) text(t failer) string {
 	if !q.plan.HasEvent() {
 		q.plan.GrowBy = 5
 	}
-	text, err := FromManifests(q.read(t), "test", q.names, q.plan)
+	d, err := DraftManifests(q.read(t), "test", q.names, q.plan)
 	if err != nil {
 		t.Fatalf("%v\n%s", err, q.manifests)
 	}
-	return string(text)
+	return string(d.YAML())
 }
 
 func (q question) scenario(t failer) *scenario.Scenario {

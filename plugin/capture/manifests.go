@@ -38,12 +38,7 @@ type Manifests struct {
 // kubeletMaxPods is the kubelet's default.
 const kubeletMaxPods = 110
 
-// FromManifests returns a scenario in which the workloads of some files run on one pool of nodes.
-func FromManifests(m Manifests, name string, names Names, plan Plan) ([]byte, error) {
-	return fileOf(DraftManifests(m, name, names, plan))
-}
-
-// DraftManifests returns the scenario that [FromManifests] prints.
+// DraftManifests returns a scenario in which the workloads of some files run on one pool of nodes.
 func DraftManifests(m Manifests, name string, names Names, plan Plan) (*draft.Scenario, error) {
 	return names.inOrder(func(names Names) (*draft.Scenario, error) {
 		s := newCapture(Cluster{}, names)

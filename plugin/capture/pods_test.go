@@ -21,7 +21,7 @@ func oneWorkload(p corev1.Pod, budgets ...policyv1.PodDisruptionBudget) capture.
 
 func firstWorkload(t *testing.T, c capture.Cluster) scenario.Workload {
 	t.Helper()
-	return decoded(t, capture.Scenario(c, "test", capture.Plain())).Spec.Workloads[0]
+	return decoded(t, scenarioFile(c, "test", capture.Plain())).Spec.Workloads[0]
 }
 
 func TestContainersAreImported(t *testing.T) {
@@ -47,7 +47,7 @@ func TestContainersAreImported(t *testing.T) {
 	if diff := cmp.Diff(containers, got.Containers); diff != "" {
 		t.Errorf("containers (-want +got):\n%s", diff)
 	}
-	if text := string(capture.Scenario(oneWorkload(p), "test", capture.Anonymous([]byte("salt")))); strings.Contains(text, "migrate") || strings.Contains(text, "envoy") {
+	if text := string(scenarioFile(oneWorkload(p), "test", capture.Anonymous([]byte("salt")))); strings.Contains(text, "migrate") || strings.Contains(text, "envoy") {
 		t.Errorf("an anonymous file names a container:\n%s", text)
 	}
 }

@@ -30,7 +30,7 @@ func TestRolloutsAreWrittenWithTheirSteps(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			c := canaries(t, tc.strategy)
-			text := capture.Scenario(c, "monday", capture.Plain())
+			text := scenarioFile(c, "monday", capture.Plain())
 			line := ""
 			for l := range strings.Lines(string(text)) {
 				if strings.Contains(l, "kind: Rollout") {
@@ -45,7 +45,7 @@ func TestRolloutsAreWrittenWithTheirSteps(t *testing.T) {
 			if w := s.Spec.Workloads[0]; w.Kind != scenario.Rollout {
 				t.Errorf("the workload is a %s, want a Rollout", w.Kind)
 			}
-			hidden := capture.Scenario(c, "monday", capture.Anonymous([]byte("salt")))
+			hidden := scenarioFile(c, "monday", capture.Anonymous([]byte("salt")))
 			if decoded(t, hidden); strings.Contains(string(hidden), "smoke") {
 				t.Errorf("an anonymous file names an analysis:\n%s", hidden)
 			}
@@ -58,7 +58,7 @@ func TestARolloutThatWasNotRead(t *testing.T) {
 	t.Parallel()
 	c := canaries(t, "canary: {}")
 	c.Rollouts = nil
-	text := string(capture.Scenario(c, "monday", capture.Plain()))
+	text := string(scenarioFile(c, "monday", capture.Plain()))
 	if !strings.Contains(text, "kind: Rollout, image:") || !strings.Contains(text, "# Left out: its steps, which were not readable.") {
 		t.Errorf("the Rollout is written as\n%s", text)
 	}

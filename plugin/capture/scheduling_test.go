@@ -18,7 +18,7 @@ import (
 // imported returns the file of a cluster, and the workload of that name in it.
 func imported(t *testing.T, c capture.Cluster, name string) (string, scenario.Workload) {
 	t.Helper()
-	text := capture.Scenario(c, "monday", capture.Plain())
+	text := scenarioFile(c, "monday", capture.Plain())
 	all := decoded(t, text).Spec.Workloads
 	i := slices.IndexFunc(all, func(w scenario.Workload) bool { return w.Name == name })
 	if i < 0 {
@@ -97,7 +97,7 @@ func TestManagedNodesPullInParallel(t *testing.T) {
 	} {
 		n := node("a", "general", "eu-1a")
 		n.Status.NodeInfo.KubeletVersion, n.Labels[tc.label] = tc.version, "x"
-		s := decoded(t, capture.Scenario(capture.Cluster{Nodes: []corev1.Node{n}, Pods: []corev1.Pod{pod("x", "p", "a", replicaSet("r"), "busybox")}}, "managed", capture.Plain()))
+		s := decoded(t, scenarioFile(capture.Cluster{Nodes: []corev1.Node{n}, Pods: []corev1.Pod{pod("x", "p", "a", replicaSet("r"), "busybox")}}, "managed", capture.Plain()))
 		if got := s.Spec.NodePools[0].Kubelet; got.SerializeImagePulls == tc.parallel {
 			t.Errorf("%s with the label %s has %+v, want parallel pulls: %v", tc.version, tc.label, got, tc.parallel)
 		}

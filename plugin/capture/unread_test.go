@@ -17,7 +17,7 @@ import (
 
 func planned(t *testing.T, c capture.Cluster, plan capture.Plan) scenario.Spec {
 	t.Helper()
-	text, err := capture.Planned(c, "test", capture.Plain(), plan)
+	text, err := plannedFile(c, "test", capture.Plain(), plan)
 	if err != nil {
 		t.Fatal(err)
 	}

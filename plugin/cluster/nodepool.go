@@ -25,9 +25,6 @@ import (
 	"github.com/pullpace/pace/plugin/view"
 )
 
-// PoolLabels returns the labels that name the pool of a node.
-func PoolLabels() []string { return inspect.PoolLabels() }
-
 // PoolOfNode returns the label that names the pool of a node, as key=value. It is empty if the node has none.
 func PoolOfNode(n *corev1.Node) string {
 	for _, key := range inspect.PoolLabels() {

@@ -82,7 +82,7 @@ func TestAPullThatSucceedsMeanwhileClearsTheImage(t *testing.T) {
 	} {
 		b := healthy()
 		tc.plant(b)
-		if f := Diagnose(b.Snapshot, Scope{}).Findings; len(f) != 1 || (f[0].Fault == string(feedback.AtNode)) != tc.atNode {
+		if f := Diagnose(b.Snapshot, Scope{}, nil).Findings; len(f) != 1 || (f[0].Fault == string(feedback.AtNode)) != tc.atNode {
 			t.Errorf("%s: want one finding, and that the fault is the nodes' to be %v: %+v", name, tc.atNode, f)
 		}
 	}

@@ -109,13 +109,13 @@ func TestForbiddenDataNeverClearsACheck(t *testing.T) {
 	for name, tc := range planted {
 		whole := healthy()
 		tc.plant(whole)
-		findings := Diagnose(whole.Snapshot, Scope{}).Findings
+		findings := Diagnose(whole.Snapshot, Scope{}, nil).Findings
 		for part, remove := range removals {
 			b := healthy()
 			tc.plant(b)
 			remove(b.Snapshot)
 			b.Unread[part] = "forbidden"
-			d := Diagnose(b.Snapshot, Scope{})
+			d := Diagnose(b.Snapshot, Scope{}, nil)
 			for _, f := range findings {
 				if slices.Contains(d.Clear, f.Check) {
 					t.Errorf("%s: without %s, %s found no problem", name, part, f.Check)
@@ -132,7 +132,7 @@ func TestAClusterWithoutPaceHidesNothing(t *testing.T) {
 	t.Parallel()
 	b := healthy()
 	b.Unread[Budgets] = NotInstalled
-	if got, want := Diagnose(b.Snapshot, Scope{}).Clear, Diagnose(healthy().Snapshot, Scope{}).Clear; !slices.Equal(got, want) {
+	if got, want := Diagnose(b.Snapshot, Scope{}, nil).Clear, Diagnose(healthy().Snapshot, Scope{}, nil).Clear; !slices.Equal(got, want) {
 		t.Errorf("the checks %v are clear, want %v", got, want)
 	}
 }

@@ -27,11 +27,9 @@ const (
 	Unknown         = "Unknown"
 )
 
-// Diagnose runs all checks on a snapshot and returns the findings, the worst first, with fixes.
-func Diagnose(s *Snapshot, scope Scope) view.Diagnosis { return DiagnoseWithLimit(s, scope, nil) }
-
-// DiagnoseWithLimit is [Diagnose] for a reader who knows the rate limit of the throttling registry. limit may be nil.
-func DiagnoseWithLimit(s *Snapshot, scope Scope, limit *Limit) view.Diagnosis {
+// Diagnose runs all checks on a snapshot and returns the findings, the worst first, with fixes. limit is the rate limit of the
+// throttling registry, or nil if the reader does not know it.
+func Diagnose(s *Snapshot, scope Scope, limit *Limit) view.Diagnosis {
 	e := newExam(s, scope)
 	e.statedLimit = limit
 	d := view.Diagnosis{

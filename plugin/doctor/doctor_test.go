@@ -251,7 +251,7 @@ func TestPlantedFaultsAreFound(t *testing.T) {
 			t.Parallel()
 			b := healthy()
 			tc.plant(b)
-			d := Diagnose(b.Snapshot, Scope{})
+			d := Diagnose(b.Snapshot, Scope{}, nil)
 			i := slices.IndexFunc(d.Findings, func(f view.Finding) bool { return f.Check == tc.check })
 			if i < 0 {
 				t.Fatalf("not found; findings: %v", d.Names())
@@ -269,7 +269,7 @@ func TestPlantedFaultsAreFound(t *testing.T) {
 
 func TestHealthyClusterHasNoFinding(t *testing.T) {
 	t.Parallel()
-	d := Diagnose(healthy().Snapshot, Scope{})
+	d := Diagnose(healthy().Snapshot, Scope{}, nil)
 	if d.Verdict != Healthy || len(d.Findings) != 0 || len(d.Fixes) != 0 {
 		t.Errorf("verdict %s, findings %v, want healthy and none", d.Verdict, d.Names())
 	}
@@ -283,7 +283,7 @@ func TestEveryCheckIsAccountedFor(t *testing.T) {
 	for _, tc := range planted {
 		found[tc.check] = true
 	}
-	d := Diagnose(healthy().Snapshot, Scope{})
+	d := Diagnose(healthy().Snapshot, Scope{}, nil)
 	for _, c := range view.Where(allChecks, func(c check) bool { return c.run != nil }) {
 		check := c.name
 		if !found[check] {

@@ -16,7 +16,7 @@ import (
 
 // change returns the text of the first fix of a kind, or "".
 func (b builder) change(kind string) string {
-	for _, fix := range Diagnose(b.Snapshot, Scope{}).Fixes {
+	for _, fix := range Diagnose(b.Snapshot, Scope{}, nil).Fixes {
 		if fix.Kind == kind {
 			return fix.Change
 		}

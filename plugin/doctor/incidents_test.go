@@ -70,7 +70,7 @@ func checkIncidents(t *testing.T, incidents map[string]incident) {
 	for name, tc := range incidents {
 		b := healthy()
 		tc.plant(b)
-		d := Diagnose(b.Snapshot, Scope{})
+		d := Diagnose(b.Snapshot, Scope{}, nil)
 		var page strings.Builder
 		if err := view.DiagnosisPage(&page, d, view.Style{Now: now}); err != nil {
 			t.Fatal(err)
@@ -169,7 +169,7 @@ func TestAReplayDoesNotPackADaemonSet(t *testing.T) {
 	b := healthy()
 	throttled(ofDaemonSet)(b)
 	allFail(hubLimit, "docker.io/acme/api:2")(b)
-	d := Diagnose(b.Snapshot, Scope{})
+	d := Diagnose(b.Snapshot, Scope{}, nil)
 	pace := d.Fixes[len(d.Fixes)-1]
 	replay, runs := Replay(b.Snapshot, Scope{}, d, &Limit{Pulls: 3, Window: time.Hour})
 	if replay.Not != "" || !strings.Contains(pace.Title, "only 1 of the 5") {

@@ -37,7 +37,7 @@ func TestUncheckedImagesDoNotCountAsFine(t *testing.T) {
 	} {
 		b := healthy()
 		tc.plant(b)
-		if d := Diagnose(b.Snapshot, Scope{}); d.Verdict != Healthy || slices.Contains(d.Clear, CheckLostImage) != tc.isClear {
+		if d := Diagnose(b.Snapshot, Scope{}, nil); d.Verdict != Healthy || slices.Contains(d.Clear, CheckLostImage) != tc.isClear {
 			t.Errorf("%s: the verdict is %s, and the checks %v are clear", name, d.Verdict, d.Clear)
 		}
 	}

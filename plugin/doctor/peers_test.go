@@ -42,7 +42,7 @@ func TestPeersAreOfferedWhereNodesCanBePeers(t *testing.T) {
 		b := healthy()
 		b.roll("docker.io/acme/web:2.0", "toomanyrequests: You have reached your unauthenticated pull rate limit.")
 		tc.change(b)
-		d := Diagnose(b.Snapshot, Scope{})
+		d := Diagnose(b.Snapshot, Scope{}, nil)
 		i := slices.IndexFunc(d.Fixes, func(f view.Fix) bool { return f.Kind == Peers })
 		if i < 0 && tc.want != "" || i >= 0 && (tc.want == "" || !strings.Contains(d.Fixes[i].Change, tc.want)) {
 			t.Errorf("%s: fixes %+v, want one with %q", name, d.Fixes, tc.want)
@@ -62,7 +62,7 @@ func TestOnlyFixesOfTheReplayedRegistryAreTried(t *testing.T) {
 	t.Parallel()
 	b := healthy()
 	b.roll("docker.io/acme/web:2.0", "toomanyrequests: You have reached your unauthenticated pull rate limit.")
-	d := Diagnose(b.Snapshot, Scope{})
+	d := Diagnose(b.Snapshot, Scope{}, nil)
 	other := view.Fix{Number: len(d.Fixes) + 1, Kind: Mirror, Registry: "quay.io"}
 	own := slices.IndexFunc(d.Fixes, func(f view.Fix) bool { return f.Kind == Mirror && f.Registry == "docker.io" }) + 1
 	d.Fixes = append(d.Fixes, other)

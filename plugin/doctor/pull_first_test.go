@@ -40,7 +40,7 @@ func TestAFailingPrePullBelongsToTheKeptWorkload(t *testing.T) {
 	t.Parallel()
 	b := healthy()
 	b.keeps("web", "docker.io/acme/web:typo", noTag)
-	d := Diagnose(b.Snapshot, Scope{Name: "deploy/web", Namespace: "shop", Owner: workload.Owner{Kind: "Deployment", Namespace: "shop", Name: "web"}})
+	d := Diagnose(b.Snapshot, Scope{Name: "deploy/web", Namespace: "shop", Owner: workload.Owner{Kind: "Deployment", Namespace: "shop", Name: "web"}}, nil)
 	if len(d.Findings) != 2 || d.Findings[0].Check != CheckBadTag || !slices.Equal(d.Findings[0].Objects, []string{"shop/web"}) {
 		t.Errorf("findings %+v, want bad-tag of shop/web and the held deletion", d.Findings)
 	}
@@ -80,7 +80,7 @@ func TestWorkloadsThatPullFirstWouldProtect(t *testing.T) {
 				{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web"}},
 				{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "legacy"}, Spec: appsv1.DeploymentSpec{Strategy: appsv1.DeploymentStrategy{Type: appsv1.RecreateDeploymentStrategyType}}},
 			}
-			d := Diagnose(b.Snapshot, Scope{})
+			d := Diagnose(b.Snapshot, Scope{}, nil)
 			got := slices.Concat(view.Each(d.Unprotected, func(u view.UnprotectedWorkloads) []string { return u.Objects })...)
 			if diff := cmp.Diff(tc.want, got); diff != "" || d.Verdict != Healthy {
 				t.Errorf("verdict %s, unprotected (-want +got):\n%s", d.Verdict, diff)

@@ -37,7 +37,7 @@ func atNight() builder {
 func TestOneWorkloadAtNight(t *testing.T) {
 	t.Parallel()
 	billing := Scope{Name: "deploy/billing", Namespace: "billing", Owner: workload.Owner{Kind: "Deployment", Namespace: "billing", Name: "billing"}}
-	d := Diagnose(atNight().Snapshot, billing)
+	d := Diagnose(atNight().Snapshot, billing, nil)
 	if d.Verdict != RateLimited {
 		t.Errorf("verdict %s: %s, want the limit: no pull falls back to it from a password that is refused", d.Verdict, d.Summary)
 	}
@@ -61,7 +61,7 @@ func TestScopes(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			if diff := cmp.Diff(tc.want, Diagnose(b.Snapshot, tc.scope).Names()); diff != "" {
+			if diff := cmp.Diff(tc.want, Diagnose(b.Snapshot, tc.scope, nil).Names()); diff != "" {
 				t.Errorf("findings (-want +got)\n%s", diff)
 			}
 		})
@@ -75,7 +75,7 @@ func TestMissingImagesBesideThrottlesMayBeThrottles(t *testing.T) {
 	b.waits("shop", "api", "docker.io/acme/api:typo", "node-2", noTag)
 	b.waits("shop", "agent", "hub.corp/acme/agent:typo", "node-3", noTag)
 	b.waits("shop", "login", "docker.io/acme/login:1", "node-4", noPassword) // a 401 of Docker Hub is never a hidden throttle
-	d := Diagnose(b.Snapshot, Scope{})
+	d := Diagnose(b.Snapshot, Scope{}, nil)
 	for _, f := range d.Findings {
 		suspect := f.Class != "Throttled" && f.Fault == string(feedback.AtLimit)
 		if want := f.Check == CheckBadTag && f.Registry == "docker.io"; suspect != want {
@@ -89,7 +89,7 @@ func TestMissingImagesLongBeforeAThrottleAreMissing(t *testing.T) {
 	b := healthy()
 	b.event("Pod", "shop", "gone", "Failed", `Failed to pull image "docker.io/acme/api:typo": `+noTag, 50*time.Minute)
 	b.waits("shop", "web", "docker.io/acme/web:2.0", "node-1", hubLimit)
-	d := Diagnose(b.Snapshot, Scope{})
+	d := Diagnose(b.Snapshot, Scope{}, nil)
 	i := slices.IndexFunc(d.Findings, func(f view.Finding) bool { return f.Check == CheckBadTag })
 	if i < 0 || d.Findings[i].Fault == string(feedback.AtLimit) {
 		t.Errorf("findings %+v, want an image that is missing and no throttle in disguise", d.Findings)
@@ -102,7 +102,7 @@ func TestWhatIsOverIsTold(t *testing.T) {
 	b := healthy()
 	b.event("Pod", "shop", b.Pods[0].Name, "Failed", `Failed to pull image "docker.io/acme/web:1.0": `+hubLimit, 40*time.Minute)
 	b.event("Pod", "shop", b.Pods[0].Name, "Failed", `Failed to pull image "docker.io/acme/web:1.0": `+hubLimit, 20*time.Minute)
-	d := Diagnose(b.Snapshot, Scope{})
+	d := Diagnose(b.Snapshot, Scope{}, nil)
 	if d.Verdict != WasRateLimited || len(d.Findings) != 1 {
 		t.Fatalf("verdict %s with %v, want a throttle that is over", d.Verdict, d.Names())
 	}
@@ -151,7 +151,7 @@ func TestDeletedPodsCountWithTheirWorkload(t *testing.T) {
 			for _, pod := range tc.deleted {
 				b.event("Pod", "shop", pod, "Failed", `Failed to pull image "docker.io/acme/web:2.0": `+hubLimit, 10*time.Minute)
 			}
-			f := Diagnose(b.Snapshot, Scope{}).Findings[0]
+			f := Diagnose(b.Snapshot, Scope{}, nil).Findings[0]
 			if f.Pods != len(tc.deleted) || f.Workloads != len(tc.want) || !slices.Equal(f.Objects, tc.want) {
 				t.Errorf("%d pods of %d workloads %v, want %d of %v", f.Pods, f.Workloads, f.Objects, len(tc.deleted), tc.want)
 			}
@@ -162,7 +162,7 @@ func TestDeletedPodsCountWithTheirWorkload(t *testing.T) {
 // The order in which an API server lists objects does not matter, and the diagnosis does not change the snapshot.
 func TestOrderOfListsChangesNothing(t *testing.T) {
 	t.Parallel()
-	want := asJSON(t, Diagnose(atNight().Snapshot, Scope{}))
+	want := asJSON(t, Diagnose(atNight().Snapshot, Scope{}, nil))
 	for seed := range uint64(20) {
 		s := atNight().Snapshot
 		draw := rand.New(rand.NewPCG(seed, 1))
@@ -170,7 +170,7 @@ func TestOrderOfListsChangesNothing(t *testing.T) {
 		draw.Shuffle(len(s.Nodes), func(i, j int) { s.Nodes[i], s.Nodes[j] = s.Nodes[j], s.Nodes[i] })
 		draw.Shuffle(len(s.ReplicaSets), func(i, j int) { s.ReplicaSets[i], s.ReplicaSets[j] = s.ReplicaSets[j], s.ReplicaSets[i] })
 		before := asJSON(t, s)
-		got := asJSON(t, Diagnose(s, Scope{}))
+		got := asJSON(t, Diagnose(s, Scope{}, nil))
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Fatalf("seed %d (-want +got)\n%s", seed, diff)
 		}
@@ -192,7 +192,7 @@ func TestHeldPodsAreCounted(t *testing.T) {
 		}
 	}
 	want := []view.Counted{{Name: "BreakerOpen", Count: 2}, {Name: "unknown", Count: 1}}
-	if diff := cmp.Diff(want, Diagnose(b.Snapshot, Scope{}).Held); diff != "" {
+	if diff := cmp.Diff(want, Diagnose(b.Snapshot, Scope{}, nil).Held); diff != "" {
 		t.Errorf("held (-want +got)\n%s", diff)
 	}
 }
@@ -228,7 +228,7 @@ func BenchmarkDiagnose(b *testing.B) {
 	for name, scope := range map[string]Scope{"cluster": {}, "workload": {Name: "deploy/app-0", Namespace: "shop", Owner: workload.Owner{Kind: "Deployment", Namespace: "shop", Name: "app-0"}}} {
 		b.Run(name, func(b *testing.B) {
 			for b.Loop() {
-				Diagnose(s, scope)
+				Diagnose(s, scope, nil)
 			}
 		})
 	}

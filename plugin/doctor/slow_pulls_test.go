@@ -115,7 +115,7 @@ func TestAPullWaitsBehindOneOutsideTheScope(t *testing.T) {
 	b := healthy()
 	hangs(renderImage)(b)
 	pod := b.Pods[len(b.Pods)-1].Name
-	d := Diagnose(b.Snapshot, Scope{Name: "pod/" + pod, Namespace: "shop", Pod: pod})
+	d := Diagnose(b.Snapshot, Scope{Name: "pod/" + pod, Namespace: "shop", Pod: pod}, nil)
 	if slowChecks(d) != CheckSlowQueue || !strings.Contains(fmt.Sprint(d.Findings), renderImage) {
 		t.Errorf("findings %+v, want only a queue behind %s", d.Findings, renderImage)
 	}

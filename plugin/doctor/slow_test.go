@@ -192,7 +192,7 @@ func TestSlowPullsAreBlamedOnlyWithEvidence(t *testing.T) {
 	} {
 		b := healthy()
 		tc.plant(b)
-		if got := slowChecks(Diagnose(b.Snapshot, Scope{})); got != tc.want {
+		if got := slowChecks(Diagnose(b.Snapshot, Scope{}, nil)); got != tc.want {
 			t.Errorf("%s: got %q, want %q", name, got, tc.want)
 		}
 	}
@@ -210,7 +210,7 @@ func TestSlowPullsOfAScopeAreComparedWithTheWholeCluster(t *testing.T) {
 	} {
 		b := healthy()
 		tc.plant(b)
-		if got := slowChecks(Diagnose(b.Snapshot, Scope{Name: "node/" + tc.node, Node: tc.node})); got != tc.want {
+		if got := slowChecks(Diagnose(b.Snapshot, Scope{Name: "node/" + tc.node, Node: tc.node}, nil)); got != tc.want {
 			t.Errorf("%s: got %q, want %q", tc.node, got, tc.want)
 		}
 	}
@@ -221,7 +221,7 @@ func TestAColdCacheIsNamedIfTheFastPullsCameLater(t *testing.T) {
 	b := healthy()
 	b.burst("web", 0, 90)
 	b.pulled("web", 1, 300, 12, 0)
-	if got := fmt.Sprint(Diagnose(b.Snapshot, Scope{}).Findings); !strings.Contains(got, "cold cache") {
+	if got := fmt.Sprint(Diagnose(b.Snapshot, Scope{}, nil).Findings); !strings.Contains(got, "cold cache") {
 		t.Errorf("no cold cache is named in %s", got)
 	}
 }
@@ -231,7 +231,7 @@ func TestTheFixOfAQueueNeverLowersParallelPulls(t *testing.T) {
 	b := healthy()
 	queuedBehindAModel(b)
 	b.Kubelets["node-1"] = capture.Kubelet{SerializeImagePulls: new(false), MaxParallelImagePulls: new(int32(8))}
-	fixes := Diagnose(b.Snapshot, Scope{}).Fixes
+	fixes := Diagnose(b.Snapshot, Scope{}, nil).Fixes
 	if !slices.ContainsFunc(fixes, func(f view.Fix) bool { return strings.Contains(f.Change, "maxParallelImagePulls: 16") }) {
 		t.Errorf("no fix raises maxParallelImagePulls from 8 to 16: %+v", fixes)
 	}
@@ -242,7 +242,7 @@ func TestAThrottledAndSlowRegistryGetsOneMirror(t *testing.T) {
 	b := healthy()
 	congested(b)
 	b.roll("harbor.corp/hub/acme/web:2.0", harborLimit)
-	fixes := Diagnose(b.Snapshot, Scope{}).Fixes
+	fixes := Diagnose(b.Snapshot, Scope{}, nil).Fixes
 	if mirrors := view.Where(fixes, func(f view.Fix) bool { return f.Kind == Mirror }); len(mirrors) != 1 {
 		t.Errorf("%d mirrors are proposed, want 1", len(mirrors))
 	}

@@ -237,7 +237,7 @@ func replayOf(t *testing.T, plant func(builder), limit *Limit) (view.DiagnosisRe
 	t.Helper()
 	b := healthy()
 	plant(b)
-	d := DiagnoseWithLimit(b.Snapshot, Scope{}, limit)
+	d := Diagnose(b.Snapshot, Scope{}, limit)
 	replay, runs := Replay(b.Snapshot, Scope{}, d, limit)
 	if replay.Not != "" {
 		t.Fatalf("the fixes were not simulated: %s", replay.Not)

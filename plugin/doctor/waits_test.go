@@ -105,7 +105,7 @@ func TestOnlyAPullIsCalledPulling(t *testing.T) {
 	} {
 		b := healthy()
 		tc.plant(b, b.creating(5*time.Minute))
-		d := Diagnose(b.Snapshot, Scope{})
+		d := Diagnose(b.Snapshot, Scope{}, nil)
 		got := obstacle(strings.Join(view.Each(d.Waiting, func(w view.Waiting) string { return w.For }), " "))
 		pulls := tc.want == ""
 		if got != tc.want || (d.Pulling.Pods == 1) != pulls || (d.Verdict == Healthy) != pulls {
@@ -119,7 +119,7 @@ func TestAnOrdinaryStartIsNoFinding(t *testing.T) {
 	b := healthy()
 	b.creating(5 * time.Second)
 	addInit(b.creating(5*time.Second), corev1.Container{Name: "migrate", Image: "migrate:1"}, corev1.ContainerStatus{State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}})
-	if d := Diagnose(b.Snapshot, Scope{}); d.Verdict != Healthy || d.Pulling.Pods != 1 || len(d.Waiting) != 1 {
+	if d := Diagnose(b.Snapshot, Scope{}, nil); d.Verdict != Healthy || d.Pulling.Pods != 1 || len(d.Waiting) != 1 {
 		t.Errorf("%s, %d pulling, waiting: %v; want Healthy, 1 and 1", d.Verdict, d.Pulling.Pods, d.Waiting)
 	}
 }
@@ -157,7 +157,7 @@ func TestAlwaysIsBlamedOnlyIfTheImageIsAtHand(t *testing.T) {
 	} {
 		b := healthy()
 		tc.change(b, sidecarInAnOutage(b))
-		named := slices.ContainsFunc(Diagnose(b.Snapshot, Scope{}).Findings, func(f view.Finding) bool {
+		named := slices.ContainsFunc(Diagnose(b.Snapshot, Scope{}, nil).Findings, func(f view.Finding) bool {
 			return f.Check == CheckAlwaysBlocks && strings.Contains(f.Text, "container proxy of shop/web")
 		})
 		if named != tc.want {
@@ -174,7 +174,7 @@ func TestNoQuotaIsMentionedWhereThereIsNone(t *testing.T) {
 	p.Status.ContainerStatuses[0].State = waitingFor("CreateContainerConfigError", `secret "db" not found`)
 	b.holds("30s")
 	b.held("fresh", now.Add(-2*time.Minute), 8*time.Minute)
-	d := Diagnose(b.Snapshot, Scope{})
+	d := Diagnose(b.Snapshot, Scope{}, nil)
 	if said := fmt.Sprint(d.Findings); len(d.Findings) != 3 || strings.Contains(said, "quota") || strings.Contains(said, "rate limit") {
 		t.Errorf("want three findings without a quota or a rate limit: %s", said)
 	}

@@ -25,7 +25,7 @@ func TestReferenceListsTheValuesThatThereAre(t *testing.T) {
 	states := view.Each([]view.Controller{{Installed: true, Heartbeat: now}, {Installed: true}, {}}, func(c view.Controller) string {
 		b := healthy()
 		b.Controller = c
-		return Diagnose(b.Snapshot, Scope{}).Cluster.Controller
+		return Diagnose(b.Snapshot, Scope{}, nil).Cluster.Controller
 	})
 	page := text("../../docs/reference/doctor.md")
 	for begins, values := range map[string][]string{"Kind is ": kinds, "the state of Pace's controller: ": states} {
@@ -42,7 +42,7 @@ func TestVerbFitsTheNumberOfNodePools(t *testing.T) {
 	b.holds("10m")
 	for _, want := range []string{"1 Karpenter NodePool does not declare", "2 Karpenter NodePools do not declare"} {
 		b.NodePools = append(b.NodePools, cluster.KarpenterPool{Name: "pool-" + want[:1]})
-		if got := Diagnose(b.Snapshot, Scope{}).Summary; !strings.Contains(got, want) {
+		if got := Diagnose(b.Snapshot, Scope{}, nil).Summary; !strings.Contains(got, want) {
 			t.Errorf("%q does not say %q", got, want)
 		}
 	}

@@ -63,11 +63,6 @@ func Established(ctx context.Context, c client.Reader, crd *unstructured.Unstruc
 	return nil
 }
 
-// Ready is AwaitReady without progress messages.
-func Ready(ctx context.Context, c client.Reader, key client.ObjectKey) (view.Replicas, error) {
-	return AwaitReady(ctx, c, key, func(string, ...any) {})
-}
-
 // AwaitReady waits until all replicas of a Deployment are up to date and available. If their image cannot be pulled, it says so
 // in the words of the kubelet. It gives up if waiting does not help.
 func AwaitReady(ctx context.Context, c client.Reader, key client.ObjectKey, progressf func(format string, args ...any)) (view.Replicas, error) {

@@ -111,11 +111,6 @@ func EndDeletionHolds(ctx context.Context, c client.Client) (int, error) {
 	return len(pods), err
 }
 
-// Stopped is AwaitStopped without progress messages.
-func Stopped(ctx context.Context, c client.Reader, pods ...client.ListOption) error {
-	return AwaitStopped(ctx, c, func(string, ...any) {}, pods...)
-}
-
 // AwaitStopped waits until all pods of the deleted controller have ended: they could still release something.
 func AwaitStopped(ctx context.Context, c client.Reader, progressf func(format string, args ...any), pods ...client.ListOption) error {
 	// 30 seconds are enough. If a node is lost, its pod stays in the API, but releases nothing.

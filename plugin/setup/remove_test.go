@@ -25,7 +25,7 @@ func TestUninstallGoesOnIfAControllerPodNeverStops(t *testing.T) {
 		},
 	}).Build()
 	synctest.Test(t, func(t *testing.T) {
-		if err := Stopped(t.Context(), c); err != nil {
+		if err := AwaitStopped(t.Context(), c, t.Logf); err != nil {
 			t.Errorf("got %v, want the removal to go on", err)
 		}
 	})

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 )
 
@@ -159,17 +158,6 @@ type Permission struct {
 // Permissions is the answer of `install --explain-rbac`.
 type Permissions struct {
 	Rules []Permission `json:"rules"`
-}
-
-// Add adds the rules of those in more that have none here yet. Only the flag asks for these rules.
-func (p *Permissions) Add(more Permissions, flag string) {
-	have := p.Rules
-	for _, r := range more.Rules {
-		if !slices.ContainsFunc(have, func(h Permission) bool { return h.Who == r.Who }) {
-			r.With = flag
-			p.Rules = append(p.Rules, r)
-		}
-	}
 }
 
 // RBACPage lists what an installation may do.

@@ -102,18 +102,6 @@ func RolloutLine(w io.Writer, r Rollout, st Style) error {
 	return l.write(w, r.At, st)
 }
 
-// RolloutScreen shows the heading of a [TreePage] for a rollout whose nodes are not known.
-func RolloutScreen(w io.Writer, r Rollout, st Style) error {
-	t := Tree{Namespace: r.Namespace, Object: r.Workload, State: r.State, Wanted: int(r.Replicas), Rollout: &r, Accounts: r.Accounts, Started: r.Started, At: r.At}
-	if r.New.Held > 0 {
-		t.Held = []HeldGroup{{Workload: r.Workload, Pods: int(r.New.Held), Reason: r.Reason, Message: r.Message, Until: r.Until, Expected: r.Next}}
-	}
-	p := fitted(st)
-	p.treeHeading(t)
-	p.repeated("", r.Log, faint)
-	return p.flush(w)
-}
-
 // change returns "rev 41 -> 42  api 2.4.0 -> 2.4.1".
 func (r Rollout) change() string {
 	text := when(r.To != "", "rev "+when(r.From != "", r.From+" -> ")+r.To)
@@ -196,16 +184,4 @@ func InPlaceLine(w io.Writer, m InPlace, st Style) error {
 	m.HeldDeletion.addTo(&l, st)
 	m.PulledNodes.addTo(&l)
 	return l.write(w, m.At, st)
-}
-
-// InPlacePage writes one sentence.
-func InPlacePage(w io.Writer, m InPlace, st Style) error {
-	p := page{style: st}
-	text := painted{fmt.Sprintf("%d of %s of %s %s new, %d %s ready.", m.New, Noun(m.Wanted, "pod"), m.Workload, ByCount(m.New, "is", "are"), m.Ready, ByCount(m.Ready, "is", "are")), ""}
-	if m.State == Done {
-		all := ByCount(m.Wanted, "The pod of "+m.Workload+" is", fmt.Sprintf("All %d pods of %s are", m.Wanted, m.Workload))
-		text = painted{fmt.Sprintf("%s new, after %s.", all, duration(m.At.Sub(m.Started))), good}
-	}
-	p.line("%s  %s", st.clock(m.At), text)
-	return p.flush(w)
 }

@@ -86,13 +86,13 @@ func screens() map[string]screen {
 		"explain-paused":           drawn(pausedExplanation(), ExplanationPage),
 		"explain-failing":          drawn(failingExplanation(), ExplanationPage),
 		"explain-released":         drawn(Explanation{Namespace: "shop", Object: "pod/api-1", Answer: "Released", Reason: "Budget", Decision: "d7", Workload: "deploy/api", Meaning: "there is enough quota for its pulls", Placement: "This pod prefers nodes that have its image or are pulling it."}, ExplanationPage),
-		"rollout-held":             drawn(sampleRollout(), RolloutScreen),
-		"rollout-steps":            drawn(steppedRollout(), RolloutScreen),
+		"rollout-held":             drawn(sampleRollout(), rolloutHeading),
+		"rollout-steps":            drawn(steppedRollout(), rolloutHeading),
 		"rollout-step-lines":       drawn(steppedRollout(), RolloutLine),
 		"explain-steps":            drawn(steppedExplanation(), ExplanationPage),
 		"explain-frozen":           drawn(frozenExplanation(), ExplanationPage),
 		"explain-aborted":          drawn(abortedExplanation(), ExplanationPage),
-		"rollout-failing":          drawn(failingRollout(), RolloutScreen),
+		"rollout-failing":          drawn(failingRollout(), rolloutHeading),
 		"rollout-failing-line":     drawn(failingRollout(), RolloutLine),
 		"status-steps":             drawn(steppedStatus(), StatusPage),
 		"rollout-lines":            drawn(sampleRollout(), RolloutLine),
@@ -258,7 +258,7 @@ func redraw(name string, model any, w io.Writer) error {
 		return ExplanationPage(w, m, st)
 	case Rollout:
 		if name == "rollout-held" {
-			return RolloutScreen(w, m, st)
+			return rolloutHeading(w, m, st)
 		}
 		return RolloutLine(w, m, st)
 	case PrePull:
@@ -413,4 +413,16 @@ func TestTheNextStartIsNotInThePast(t *testing.T) {
 	if err := RolloutLine(&out, r, Style{Now: now}); err != nil || !strings.Contains(out.String(), " next=12:32:45..12:40:45 ") {
 		t.Errorf("%v: %s", err, out.String())
 	}
+}
+
+// rolloutHeading shows the heading of a [TreePage] for a rollout whose nodes are not known.
+func rolloutHeading(w io.Writer, r Rollout, st Style) error {
+	t := Tree{Namespace: r.Namespace, Object: r.Workload, State: r.State, Wanted: int(r.Replicas), Rollout: &r, Accounts: r.Accounts, Started: r.Started, At: r.At}
+	if r.New.Held > 0 {
+		t.Held = []HeldGroup{{Workload: r.Workload, Pods: int(r.New.Held), Reason: r.Reason, Message: r.Message, Until: r.Until, Expected: r.Next}}
+	}
+	p := fitted(st)
+	p.treeHeading(t)
+	p.repeated("", r.Log, faint)
+	return p.flush(w)
 }

@@ -76,18 +76,6 @@ func (d Delay) Draw(s *Stream) time.Duration {
 	return time.Duration(x + almostHalf)
 }
 
-// Mean returns the expected value in whole nanoseconds.
-func (d Delay) Mean() time.Duration {
-	x := d.a
-	switch d.kind {
-	case uniform:
-		x = d.a + d.b/2
-	case logNormal:
-		x = float64(d.a * exp(float64(d.b*d.b)/2))
-	}
-	return time.Duration(math.Round(min(max(x, 0), maxDelay)))
-}
-
 // Streams makes the random numbers of one replication.
 type Streams struct {
 	Seed        uint64
@@ -130,9 +118,6 @@ func (s *Stream) Float() float64 { return float64(s.pcg.Uint64()>>11) / (1 << 53
 
 // openFloat draws from (0, 1), and never one of the ends.
 func (s *Stream) openFloat() float64 { return (float64(s.pcg.Uint64()>>12) + 0.5) / (1 << 52) }
-
-// IntN draws from 0 to n-1, each equally likely. It panics if n < 1.
-func (s *Stream) IntN(n int) int { return rand.New(&s.pcg).IntN(n) }
 
 // These functions replace those of package math, which may differ in the last bit between processors: some have versions
 // in assembly, and on some the compiler fuses a product with a sum. Converting every product to float64 forbids that

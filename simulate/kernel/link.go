@@ -75,9 +75,6 @@ func (l *Link) SetCapacity(now Time, capacity float64) {
 // Flows returns how many flows are under way.
 func (l *Link) Flows() int { return l.active }
 
-// Moved returns how many bytes all flows had moved at the last change.
-func (l *Link) Moved() float64 { return l.moved }
-
 // Next returns when the next flow ends if nothing changes, or Never without flows.
 func (l *Link) Next() Time { return l.next }
 
@@ -109,19 +106,6 @@ func (l *Link) Finish(now Time) (ref int, ok bool) {
 	ref = n.flows[0].ref
 	l.end(n, 0)
 	return ref, true
-}
-
-// Cancel ends a flow and returns how many bytes it had left.
-func (l *Link) Cancel(now Time, number int) int64 {
-	l.advance(now)
-	for _, n := range l.nodes {
-		if i := slices.IndexFunc(n.flows, func(f flow) bool { return f.seq == uint64(number) }); i >= 0 {
-			rest := math.Ceil(n.flows[i].end - n.now())
-			l.end(n, i)
-			return int64(max(rest, 0))
-		}
-	}
-	return 0
 }
 
 func (l *Link) end(n *linkNode, i int) {

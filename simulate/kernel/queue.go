@@ -107,11 +107,6 @@ func (q *Queue) Push(due Time, kind uint8, index int) Ticket {
 	return e.Ticket()
 }
 
-// PushInLine does the same as Push and ignores the number of the line.
-func (q *Queue) PushInLine(_ int, due Time, kind uint8, index int) Ticket {
-	return q.Push(due, kind, index)
-}
-
 // Peek returns the first event, or false if there is none.
 func (q *Queue) Peek() (Event, bool) {
 	if len(q.soon) == 0 {

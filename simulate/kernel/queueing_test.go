@@ -2,6 +2,7 @@ package kernel
 
 import (
 	"math"
+	"math/rand/v2"
 	"testing"
 	"time"
 )
@@ -98,7 +99,7 @@ func sojourns(seed uint64, size func(*Stream) float64) float64 {
 			continue
 		}
 		began = append(began, Time(next))
-		l.Start(Time(next), arrivals.IntN(nodes), int64(1e9*size(&sizes)), len(began)-1)
+		l.Start(Time(next), rand.New(&arrivals.pcg).IntN(nodes), int64(1e9*size(&sizes)), len(began)-1)
 		next += gap.Draw(&arrivals)
 	}
 	return sum / jobs

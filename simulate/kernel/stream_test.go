@@ -82,7 +82,7 @@ func TestDelaysHaveTheirMoments(t *testing.T) {
 				draws[i] = tc.delay.Draw(&s)
 				sum += float64(draws[i]) / second
 			}
-			want := tc.delay.Mean().Seconds()
+			want := tc.delay.expected().Seconds()
 			if got, slack := sum/n, 4.5*tc.deviation/math.Sqrt(n)+1e-9; math.Abs(got-want) > slack {
 				t.Errorf("mean %v s, want %v +- %v", got, want, slack)
 			}
@@ -118,21 +118,6 @@ func TestDelaysAtTheEdges(t *testing.T) {
 				t.Errorf("drew %v, want %v", got, tc.want)
 			}
 		})
-	}
-}
-
-func TestIntN(t *testing.T) {
-	t.Parallel()
-	s := Streams{Seed: 3}.Stream(0, "choice")
-	const n, draws = 7, 70_000
-	var seen [n]int
-	for range draws {
-		seen[s.IntN(n)]++
-	}
-	for i, got := range seen { // 10,000 each, with a deviation of 93
-		if got < 9_580 || got > 10_420 {
-			t.Errorf("%d came %d times of %d, want 10,000 +- 420", i, got, draws)
-		}
 	}
 }
 
@@ -176,4 +161,16 @@ func BenchmarkDelay(b *testing.B) {
 			}
 		})
 	}
+}
+
+// expected returns the expected value in whole nanoseconds.
+func (d Delay) expected() time.Duration {
+	x := d.a
+	switch d.kind {
+	case uniform:
+		x = d.a + d.b/2
+	case logNormal:
+		x = float64(d.a * exp(float64(d.b*d.b)/2))
+	}
+	return time.Duration(math.Round(min(max(x, 0), maxDelay)))
 }

@@ -111,7 +111,7 @@ func (p *accountant) Observe(e Event) {
 		}
 	}
 	if e.Kind == PullFailed && p.next(3) == 0 {
-		w.Renew(e.Node, e.Image)
+		w.renew(e.Node, e.Image)
 	}
 	p.restless.Observe(e)
 }
@@ -185,3 +185,14 @@ func TestLowestAvailability(t *testing.T) {
 		})
 	}
 }
+
+// renew evicts the first pod that is in back-off for an image on a node.
+func (w *World) renew(node NodeID, image ImageID) {
+	pods := w.nodes[node].pods
+	if i := slices.IndexFunc(pods, func(id PodID) bool { return w.pods[id].waitsFor(w, w.images[image]) }); i >= 0 {
+		w.Evict(pods[i])
+	}
+}
+
+// waitsFor reports whether a pod is in back-off for an image.
+func (p *pod) waitsFor(w *World, im *image) bool { return p.backingOff(w, im) != nil }

@@ -182,11 +182,8 @@ func (w *World) LetDelete(id PodID) time.Duration {
 	return w.writeFor(id, func(*keptPod) { id.letDelete(w) })
 }
 
-// PullFirst creates a pod that only pulls the images of a kept pod's replacement to that pod's node, as one write, and returns when
+// PullFirstOn creates a pod that only pulls the images of a kept pod's replacement to a node, as one write, and returns when
 // that is done. It takes no room, and is deleted when the hold ends.
-func (w *World) PullFirst(id PodID) time.Duration { return w.PullFirstOn(id, w.pods[id].node) }
-
-// PullFirstOn is PullFirst on any node.
 func (w *World) PullFirstOn(id PodID, node NodeID) time.Duration {
 	return w.writeFor(id, func(mark *keptPod) {
 		n, next := w.nodes[node], w.sets[w.pods[id].set]

@@ -1,7 +1,6 @@
 package model
 
 import (
-	"slices"
 	"time"
 
 	"github.com/pullpace/pace/simulate/kernel"
@@ -12,14 +11,6 @@ import (
 func (w *World) Evict(pod PodID) {
 	hadRun := w.Pod(pod).Pulled > 0
 	w.pods[pod].plane(w).write(w, func() { pod.evict(w, hadRun) })
-}
-
-// Renew evicts the first pod that is in back-off for an image on a node.
-func (w *World) Renew(node NodeID, image ImageID) {
-	pods := w.nodes[node].pods
-	if i := slices.IndexFunc(pods, func(id PodID) bool { return w.pods[id].waitsFor(w, w.images[image]) }); i >= 0 {
-		w.Evict(pods[i])
-	}
 }
 
 // evict is the Eviction API. hadRun is its precondition: whether the sender saw a container that had started.

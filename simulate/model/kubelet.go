@@ -174,9 +174,6 @@ func roll(dice, n uint64) uint64 { return kernel.Mix(dice+n) >> 11 }
 // onTick returns the first tick at or after a time.
 func onTick(t, phase kernel.Time) kernel.Time { return t + ((phase-t)%tick+tick)%tick }
 
-// waitsFor reports whether a pod is in back-off for an image.
-func (p *pod) waitsFor(w *World, im *image) bool { return p.backingOff(w, im) != nil }
-
 // backingOff returns the first container of a pod that is in back-off for an image, or nil.
 func (p *pod) backingOff(w *World, im *image) *container {
 	if p.phase != PodBinding || p.flags&podBackingOff == 0 {

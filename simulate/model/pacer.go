@@ -10,7 +10,6 @@ type (
 	ImageID    int32
 	PoolID     int32
 	EgressID   int32
-	MirrorID   int32
 	RegistryID int32
 	// AddressID is a public address. Those of the first egress group have the lowest numbers.
 	AddressID int32

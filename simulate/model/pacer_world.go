@@ -56,9 +56,6 @@ func (w *parts) ZoneOfComing(id PoolID, others int) string {
 	return w.pools[id].ordered[others].zoneName
 }
 
-// Addresses returns how many public addresses all egress groups have.
-func (w *parts) Addresses() int { return len(w.addresses) }
-
 // Holds reports whether a node has a whole image.
 func (w *parts) Holds(node NodeID, image ImageID) bool {
 	return w.nodes[node].cache.has(w.images[image].number + cacheWhole)
@@ -81,9 +78,6 @@ func (w *parts) Pods() int { return len(w.pods) }
 
 // PodCapacity returns a lower limit for how many pods there will be.
 func (w *parts) PodCapacity() int { return cap(w.pods) }
-
-// Room is another name for PodCapacity.
-func (w *parts) Room() int { return w.PodCapacity() }
 
 // Pod returns the state of a pod.
 func (w *parts) Pod(id PodID) Pod {

@@ -102,12 +102,6 @@ func inputError(err error) error {
 	return err
 }
 
-// Syntax turns an error of the YAML parser into one with a line.
-func Syntax(err error) Error {
-	cause := input.SyntaxError(err)
-	return Error{Line: cause.Line, Problem: cause.Problem}
-}
-
 func decode(root *yaml.Node) (*Scenario, error) {
 	s, spec := &Scenario{}, fieldOf(root, "spec")
 	d := &decoder{

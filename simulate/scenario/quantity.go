@@ -27,14 +27,6 @@ type Rate struct {
 	Every time.Duration
 }
 
-// PerSecond returns the rate as a number, or 0 if it is unlimited.
-func (r Rate) PerSecond() float64 {
-	if r.Units == 0 {
-		return 0
-	}
-	return float64(r.Units) / r.Every.Seconds()
-}
-
 // Class is a class of demand by its name.
 type Class string
 

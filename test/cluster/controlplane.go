@@ -119,11 +119,6 @@ func (c *Cluster) FreezeScheduler(ctx context.Context) (thaw func() error, err e
 	return c.freeze(ctx, kubeScheduler)
 }
 
-// FreezeKwok stops kwok until thaw is called. Its nodes and their pods then stay as they are.
-func (c *Cluster) FreezeKwok(ctx context.Context) (thaw func() error, err error) {
-	return c.freeze(ctx, kwok)
-}
-
 func (c *Cluster) freeze(ctx context.Context, name string) (thaw func() error, err error) {
 	p, err := c.find(name)
 	if err != nil {

@@ -77,13 +77,6 @@ func (f *front) SetDialect(d dialect.Dialect) {
 	f.dialect = d
 }
 
-// SetDenial changes how requests are refused.
-func (f *front) SetDenial(d Denial) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	f.denial = d
-}
-
 // Spend makes n pulls now, as somebody else would who shares the identity, and returns how many were admitted. They are
 // not in the log.
 func (f *front) Spend(id Identity, n int64) (admitted int64) {

@@ -56,9 +56,6 @@ func (s *Server) Log() *Log { return s.log }
 // CA returns the authority that signs the server's certificates.
 func (s *Server) CA() *CA { return s.options.CA }
 
-// Start returns the time at which the phases of the limiters begin.
-func (s *Server) Start() time.Time { return s.start }
-
 // Host returns the host with that name or alias, or nil.
 func (s *Server) Host(name string) *Host {
 	s.mu.RLock()
@@ -100,9 +97,6 @@ func (s *Server) AddTokenService(c TokenConfig) (*TokenService, error) {
 	s.tokens[c.Host] = t
 	return t, nil
 }
-
-// Handler returns a handler for all hosts.
-func (s *Server) Handler() http.Handler { return s }
 
 // ServeHTTP implements http.Handler.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {

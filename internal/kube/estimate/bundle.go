@@ -90,11 +90,6 @@ func BundleOf(in ToBundle) Bundle {
 	return b
 }
 
-// Cold returns the images that the node has yet to pull.
-func (b Bundle) Cold() []BundleImage {
-	return slices.DeleteFunc(slices.Clone(b.Images), func(image BundleImage) bool { return image.Present })
-}
-
 // add adds an image, or another DaemonSet that pulls it.
 func (b *Bundle) add(image BundleImage, owner workload.Owner) {
 	i := slices.IndexFunc(b.Images, func(known BundleImage) bool { return known.Image == image.Image })

@@ -1,6 +1,7 @@
 package estimate
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -150,8 +151,8 @@ func TestBundleDrawsOnTheNodesAccount(t *testing.T) {
 	if got := bundle.Images[0]; got.Account != "docker.io/anonymous@b" || got.Budget != "b" {
 		t.Errorf("draws on %q of %q, want docker.io/anonymous@b of b", got.Account, got.Budget)
 	}
-	if len(bundle.Cold()) != 1 {
-		t.Errorf("cold %v, want one image", bundle.Cold())
+	if cold := slices.DeleteFunc(slices.Clone(bundle.Images), func(image BundleImage) bool { return image.Present }); len(cold) != 1 {
+		t.Errorf("cold %v, want one image", cold)
 	}
 }
 

@@ -14,7 +14,7 @@ import (
 	"github.com/pullpace/pace/pacer/core/plan"
 )
 
-// ToPrice is what is to be priced, and what is known around it. Price only reads the objects. What
+// ToPrice is what is to be priced, and what is known around it. The objects are only read. What
 // is missing makes the price less certain.
 type ToPrice struct {
 	// Namespace and Template describe the pods. Replicas is how many of them start.

@@ -93,7 +93,7 @@ func TestPrice(t *testing.T) {
 			t.Parallel()
 			tc.in.Namespace = kubetest.Namespace("shop")
 			tc.in.Rules = mustRules(t, []v1alpha1.PullBudget{kubetest.Budget("hub", "docker.io")})
-			if diff := cmp.Diff(tc.want, Price(tc.in)); diff != "" {
+			if diff := cmp.Diff(tc.want, priceRows(tc.in)); diff != "" {
 				t.Errorf("price (-want +got):\n%s", diff)
 			}
 			var quoted []PriceRow
@@ -140,4 +140,10 @@ func TestOnePerNode(t *testing.T) {
 			}
 		})
 	}
+}
+
+// priceRows returns the rows of a quote that knows no limits.
+func priceRows(in ToPrice) []PriceRow {
+	_, rows, _ := quotePods(ToQuote{ToPrice: in})
+	return rows
 }

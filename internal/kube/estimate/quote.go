@@ -41,13 +41,6 @@ type ToQuote struct {
 // the scarcest matter.
 const maxQuoted = 32
 
-// Price returns what it costs to start pods, by the nodes that they may use: a row for each image
-// and account, in the order of the images in the pod. These are the rows of a [Quote] that knows no limits.
-func Price(in ToPrice) []PriceRow {
-	_, rows, _ := quotePods(ToQuote{ToPrice: in})
-	return rows
-}
-
 // Quote returns what it costs to start pods, and whether they would wait. It asks the engine, which
 // later releases them. The controller and the plugin both use it.
 func Quote(in ToQuote) v1alpha1.PodQuote {

@@ -268,7 +268,7 @@ func TestFleetKeepsUp(t *testing.T) {
 			f.Node(kubetest.Node("b"))
 			f.Node(kubetest.Node("c"))
 			tc.change(f)
-			rows := Price(ToPrice{Namespace: kubetest.Namespace("shop"), Template: makeTemplate(), Replicas: 1, Fleet: f,
+			rows := priceRows(ToPrice{Namespace: kubetest.Namespace("shop"), Template: makeTemplate(), Replicas: 1, Fleet: f,
 				Rules: mustRules(t, []v1alpha1.PullBudget{kubetest.Budget("hub", "docker.io")})})
 			warm, nodes := 0, len(f.fittingNodes(&makeTemplate().Spec))
 			for _, r := range rows {

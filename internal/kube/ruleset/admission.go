@@ -73,12 +73,6 @@ func (r *Rules) JudgeRollout(d *appsv1.Deployment, namespace *corev1.Namespace) 
 	return r.Judge(DeploymentCase(d, namespace))
 }
 
-// JudgeDeployment is JudgeRollout for the case's Deployment, with what else is known.
-func (r *Rules) JudgeDeployment(c Case) Verdict {
-	c.Pod = DeploymentCase(c.Deployment, c.Namespace).Pod
-	return r.Judge(c)
-}
-
 // JudgeJob decides whether pods of the case's Job are held, by the template of the Job.
 func (r *Rules) JudgeJob(c Case) Verdict {
 	c.Pod = PodOf(workload.Owner{Kind: workload.JobKind, Namespace: c.Job.Namespace, Name: c.Job.Name}, &c.Job.Spec.Template)

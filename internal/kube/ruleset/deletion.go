@@ -63,12 +63,6 @@ func (r *Rules) isPartOfRollout(d Deletion) bool {
 	return policy != nil && policy.namesOperator(d.User) && inspect.UnreadySince(d.Pod).IsZero() // operators also delete pods to repair them
 }
 
-// ReplacementOf returns the pod that follows a deleted one. It returns false for all deletions that are never held.
-func (r *Rules) ReplacementOf(d Deletion) (Replacement, bool) {
-	next, facts := DescribeDeletion(r, d)
-	return next, facts.WhyNeverHeld() == "" && inspect.Serves(d.Pod)
-}
-
 // DescribeDeletion returns the pod that follows a deleted one, and what admission must know of their workload.
 func DescribeDeletion(r *Rules, d Deletion) (Replacement, admit.Workload) {
 	if d.Workload == nil || d.Workload.GetName() == "" || d.Node == nil || d.Namespace == nil {

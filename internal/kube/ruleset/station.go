@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 
 	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
@@ -31,15 +30,6 @@ func (s Station) key() any {
 		return s.Nodes
 	}
 	return s.Egress
-}
-
-// Covers reports whether a node belongs to the group.
-func (s Station) Covers(n *corev1.Node) bool {
-	if len(s.Nodes) == 0 {
-		return true
-	}
-	required, err := nodeaffinity.NewNodeSelector(&corev1.NodeSelector{NodeSelectorTerms: []corev1.NodeSelectorTerm{{MatchExpressions: s.Nodes}}})
-	return err == nil && required.Match(n)
 }
 
 // Stations returns where probes must run, sorted by name. Only accounts that the registry counts by

@@ -28,21 +28,6 @@ func (t *Tracker) Group(id core.GroupID) (engine.Group, bool) {
 	return engine.Group{}, false
 }
 
-// OtherHostnames returns the hostname labels of the nodes that pods of a group may use, sorted, without the given ones.
-// It returns false if they are more than a term can avoid.
-func (t *Tracker) OtherHostnames(id core.GroupID, given []core.NodeID) (names []string, all bool) {
-	g := t.groups.byID[id]
-	if g == nil {
-		return nil, false
-	}
-	for node := range inspect.InOrder(t.pools.byID[g.announced.Pool].nodes) {
-		if !slices.Contains(given, node) {
-			names = append(names, t.Hostnames([]core.NodeID{node})...)
-		}
-	}
-	return names, len(names) <= gate.MaxExcluded
-}
-
 // LackOnlyRoom returns the workloads whose rollout waits for nodes and not for quota; see [engine.Hold.Rest].
 func (t *Tracker) LackOnlyRoom(holds []engine.Hold) map[workload.Owner]bool {
 	owners := map[workload.Owner]bool{}
@@ -290,9 +275,6 @@ func (t *Tracker) Choosing(d engine.Decision, released map[core.PodID]bool) func
 
 // newestSlipped is how many slipped pods are named.
 const newestSlipped = 5
-
-// SlippedPods counts the slipped pods that still exist.
-func (t *Tracker) SlippedPods() int { return len(t.ungated.slipped) }
 
 // Slipped counts the slipped pods that still exist, by PacePolicy.
 func (t *Tracker) Slipped() map[string]int {

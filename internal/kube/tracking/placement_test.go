@@ -10,7 +10,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/kube/kubetest"
 	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/internal/kube/workload"
@@ -142,17 +141,6 @@ func TestAPodStaysInItsGroupWhenItIsLetGo(t *testing.T) {
 		if len(before) != 1 || len(after) != 1 || before[0].Group != after[0].Group {
 			t.Errorf("%s: groups of %+v and %+v, want the same", name, before, after)
 		}
-	}
-}
-
-func TestOtherHostnamesAreThoseOfThePool(t *testing.T) {
-	t.Parallel()
-	tr := makeTracker(t)
-	pod := kubetest.Pod("v1", 1)
-	tr.Pod(kubetest.Start, pod)
-	names, all := tr.OtherHostnames(tr.pods.byID[inspect.PodID(pod)].group, []core.NodeID{"n2"})
-	if want := tr.Hostnames([]core.NodeID{"n1", "n3"}); len(names) != 2 || !slices.Equal(names, want) || !all {
-		t.Errorf("got %v, %t; want %v, true", names, all, want)
 	}
 }
 

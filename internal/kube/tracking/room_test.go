@@ -44,40 +44,40 @@ func TestRoom(t *testing.T) {
 	}{
 		"no autoscaler": {func(tr *Tracker) { tr.Node(kubetest.Start, kubetest.Node("n1", allocatable("4", "8Gi", "10"))) }, nil},
 		"by CPU": {func(tr *Tracker) {
-			tr.ClusterAutoscaler(kubetest.Start, true)
+			tr.AutoscalerStatus(kubetest.Start, inspect.AutoscalerStatus{Runs: true})
 			tr.Node(kubetest.Start, kubetest.Node("n1", allocatable("3500m", "8Gi", "10")))
 		}, &engine.Room{Pods: 3, Nodes: 1, PerNode: 2}},
 		"by memory": {func(tr *Tracker) {
-			tr.ClusterAutoscaler(kubetest.Start, true)
+			tr.AutoscalerStatus(kubetest.Start, inspect.AutoscalerStatus{Runs: true})
 			tr.Node(kubetest.Start, kubetest.Node("n1", allocatable("8", "2Gi", "10")))
 		}, &engine.Room{Pods: 2, Nodes: 1, PerNode: 2}},
 		"by pods": {func(tr *Tracker) {
-			tr.ClusterAutoscaler(kubetest.Start, true)
+			tr.AutoscalerStatus(kubetest.Start, inspect.AutoscalerStatus{Runs: true})
 			tr.Node(kubetest.Start, kubetest.Node("n1", allocatable("8", "8Gi", "1")))
 		}, &engine.Room{Pods: 1, Nodes: 1}},
 		"less what others take": {func(tr *Tracker) {
-			tr.ClusterAutoscaler(kubetest.Start, true)
+			tr.AutoscalerStatus(kubetest.Start, inspect.AutoscalerStatus{Runs: true})
 			tr.Node(kubetest.Start, kubetest.Node("n1", allocatable("4", "8Gi", "10")))
 			tr.Pod(kubetest.Start, other(1, "n1", asking("2500m", "1Gi")))
 		}, &engine.Room{Pods: 1, Nodes: 1, PerNode: 3}},
 		"again when they are gone": {func(tr *Tracker) {
-			tr.ClusterAutoscaler(kubetest.Start, true)
+			tr.AutoscalerStatus(kubetest.Start, inspect.AutoscalerStatus{Runs: true})
 			tr.Node(kubetest.Start, kubetest.Node("n1", allocatable("4", "8Gi", "10")))
 			tr.Pod(kubetest.Start, other(1, "n1", asking("2500m", "1Gi")))
 			tr.Advance(kubetest.Start)
 			tr.PodGone(inspect.PodID(other(1, "n1", asking("2500m", "1Gi"))))
 		}, &engine.Room{Pods: 4, Nodes: 1, PerNode: 3}},
 		"on two nodes": {func(tr *Tracker) {
-			tr.ClusterAutoscaler(kubetest.Start, true)
+			tr.AutoscalerStatus(kubetest.Start, inspect.AutoscalerStatus{Runs: true})
 			tr.Node(kubetest.Start, kubetest.Node("n1", allocatable("4", "8Gi", "10")))
 			tr.Node(kubetest.Start, kubetest.Node("n2", allocatable("2", "8Gi", "10")))
 		}, &engine.Room{Pods: 6, Nodes: 2, PerNode: 1}},
 		"none that it may not use": {func(tr *Tracker) {
-			tr.ClusterAutoscaler(kubetest.Start, true)
+			tr.AutoscalerStatus(kubetest.Start, inspect.AutoscalerStatus{Runs: true})
 			tr.Node(kubetest.Start, kubetest.Node("n1", allocatable("4", "8Gi", "10"), func(n *corev1.Node) { n.Spec.Taints = []corev1.Taint{kubetest.NoSchedule("dedicated")} }))
 		}, &engine.Room{}},
 		"none that is not ready any more": {func(tr *Tracker) {
-			tr.ClusterAutoscaler(kubetest.Start, true)
+			tr.AutoscalerStatus(kubetest.Start, inspect.AutoscalerStatus{Runs: true})
 			tr.Node(kubetest.Start, kubetest.Node("n1", allocatable("4", "8Gi", "10"), func(n *corev1.Node) { n.Status.Conditions = nil }))
 		}, &engine.Room{PerNode: 3}},
 		"one that is coming": {func(tr *Tracker) {
@@ -171,7 +171,7 @@ func TestGrowth(t *testing.T) {
 			tr.NodePoolGone(kubetest.Start, "a")
 		}, &engine.Growth{}},
 		"cluster-autoscaler, by a node that is there": {func(tr *Tracker) {
-			tr.ClusterAutoscaler(kubetest.Start, true)
+			tr.AutoscalerStatus(kubetest.Start, inspect.AutoscalerStatus{Runs: true})
 			tr.Node(kubetest.Start, kubetest.Node("n7", func(n *corev1.Node) { n.Labels["kind"] = "x" }))
 		}, &engine.Growth{Bundle: bundle}},
 		"whose nodes have an image from the start": {func(tr *Tracker) {

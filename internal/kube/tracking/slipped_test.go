@@ -113,11 +113,11 @@ func TestPodsThatSlippedByAreCounted(t *testing.T) {
 				tc.deployment(d)
 			}
 			tracker.Deployment(d)
-			if got := tracker.SlippedPods(); got != tc.want || tracker.Slipped()["default"] != tc.want {
+			if got := len(tracker.ungated.slipped); got != tc.want || tracker.Slipped()["default"] != tc.want {
 				t.Errorf("%d slipped by, of the policy %v; want %d", got, tracker.Slipped(), tc.want)
 			}
 			tracker.PodGone(inspect.PodID(pod))
-			if got := tracker.SlippedPods(); got != 0 {
+			if got := len(tracker.ungated.slipped); got != 0 {
 				t.Errorf("%d slipped by of pods that are gone", got)
 			}
 		})
@@ -137,15 +137,15 @@ func TestSlippedPodsFollowTheRules(t *testing.T) {
 		t.Errorf("newest (-want +got):\n%s", diff)
 	}
 	tracker.Rules(mustRules(t, budgets, kubetest.Policy("default", func(p *v1alpha1.PacePolicy) { p.Spec.Mode = v1alpha1.Off })))
-	if got := tracker.SlippedPods(); got != 0 {
+	if got := len(tracker.ungated.slipped); got != 0 {
 		t.Errorf("%d slipped by although nothing is held", got)
 	}
 	tracker.Rules(mustRules(t, budgets, kubetest.Policy("default")))
-	if got := tracker.SlippedPods(); got != 7 {
+	if got := len(tracker.ungated.slipped); got != 7 {
 		t.Errorf("%d slipped by, want 7", got)
 	}
 	tracker.Namespace(kubetest.Namespace("shop", labelled(4*time.Minute, "kim")))
-	if got := tracker.SlippedPods(); got != 3 {
+	if got := len(tracker.ungated.slipped); got != 3 {
 		t.Errorf("%d slipped by of a namespace that was opted in after minute 4, want 3", got)
 	}
 }

@@ -73,7 +73,7 @@ func (t *stepTracker) askStep(now time.Time, s rollouts.Step, since time.Time, h
 	return v
 }
 
-// restoreStep implements [Tracker.RestoreStep].
+// restoreStep takes in that an earlier process released a step. Pods of it that exist already do not count twice.
 func (t *stepTracker) restoreStep(now time.Time, s rollouts.Step, since, released time.Time) {
 	if t.steps.claimOf(s) == nil {
 		t.steps.add(now, &stepClaim{Step: s, Since: since, Released: released, Reason: core.Budget})

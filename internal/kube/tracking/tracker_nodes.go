@@ -79,11 +79,6 @@ func (t *Tracker) NodeClaimGone(name string) []engine.Event {
 	return t.events.take()
 }
 
-// ClusterAutoscaler notes whether a cluster-autoscaler runs, of which nothing else is known.
-func (t *Tracker) ClusterAutoscaler(now time.Time, runs bool) []engine.Event {
-	return t.AutoscalerStatus(now, inspect.AutoscalerStatus{Runs: runs})
-}
-
 // AutoscalerStatus takes in the status of cluster-autoscaler. One that says the same as the last costs nothing.
 // It also decides, by the pods and policies seen so far, whether nodes may be held beside that autoscaler.
 func (t *Tracker) AutoscalerStatus(now time.Time, status inspect.AutoscalerStatus) []engine.Event {

@@ -141,13 +141,6 @@ func (t *Tracker) AskStep(now time.Time, s rollouts.Step, since time.Time, hopel
 	return verdict, t.events.take()
 }
 
-// RestoreStep takes in that an earlier process released a step. Pods of it that exist already do
-// not count twice.
-func (t *Tracker) RestoreStep(now time.Time, s rollouts.Step, since, released time.Time) []engine.Event {
-	t.stepTracker.restoreStep(now, s, since, released)
-	return t.events.take()
-}
-
 // Run takes in an AnalysisRun. When it ends, nobody waits at its step any more. If the run ended
 // before this process saw it, and with our permission, an earlier process had released the step.
 func (t *Tracker) Run(now time.Time, r rollouts.Run, gone bool) []engine.Event {

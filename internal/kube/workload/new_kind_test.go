@@ -64,7 +64,7 @@ func TestANewKindGetsGatingAndPullFirstFromItsAdapter(t *testing.T) {
 	}
 	creation := ruleset.Case{Pod: next, Namespace: shop.Namespace(nil)}
 	deletion := ruleset.Deletion{User: "system:serviceaccount:kube-system:worker-controller", Pod: old, Namespace: shop.Namespace(nil), Node: shop.Node("a"), Workload: set}
-	if _, replaces := rules.ReplacementOf(deletion); replaces || rules.Judge(creation).Hold {
+	if _, replaces := replacementOf(rules, deletion); replaces || rules.Judge(creation).Hold {
 		t.Fatal("something is held without an adapter")
 	}
 
@@ -73,7 +73,7 @@ func TestANewKindGetsGatingAndPullFirstFromItsAdapter(t *testing.T) {
 	if verdict := rules.Judge(creation); !verdict.Hold {
 		t.Errorf("its new pod gets no gate: %+v", verdict)
 	}
-	replacement, replaces := rules.ReplacementOf(deletion)
+	replacement, replaces := replacementOf(rules, deletion)
 	if !replaces {
 		t.Fatal("the deletion of its outdated pod is not held")
 	}
@@ -97,4 +97,10 @@ func TestANewKindGetsGatingAndPullFirstFromItsAdapter(t *testing.T) {
 	if !pullsFirst || !onItsNode || !slices.Equal(held.Rollouts, []workload.Owner{replacement.Owner}) {
 		t.Errorf("a group pulls first: %t, on node a: %t, and the held rollouts are %v", pullsFirst, onItsNode, held.Rollouts)
 	}
+}
+
+// replacementOf returns the pod that follows a deleted one, and whether such a deletion may be held.
+func replacementOf(rules *ruleset.Rules, d ruleset.Deletion) (ruleset.Replacement, bool) {
+	next, facts := ruleset.DescribeDeletion(rules, d)
+	return next, facts.WhyNeverHeld() == ""
 }

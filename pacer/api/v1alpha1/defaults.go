@@ -60,7 +60,6 @@ const (
 	DefaultReservePercent int32 = 0
 
 	DefaultFailurePercent int32 = feedback.DefaultFailurePercent
-	DefaultResumePercent  int32 = feedback.DefaultResumeBelow
 	DefaultMinPods        int32 = feedback.DefaultMinPods
 	DefaultPauseWindow          = feedback.DefaultWindow
 

@@ -147,7 +147,7 @@ func groupGetterIn(value ast.Expr) string {
 	if !isCall {
 		return ""
 	}
-	getters := []string{"EngineFollow", "EngineNodeWaves", "EnginePauseOn", "EngineWaves", "WeightOf"}
+	getters := []string{"EngineFollow", "WeightOf"}
 	if method, isMethod := call.Fun.(*ast.SelectorExpr); isMethod && slices.Contains(getters, method.Sel.Name) {
 		return method.Sel.Name
 	}

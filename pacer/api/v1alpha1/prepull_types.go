@@ -9,7 +9,7 @@ import (
 // PrePull pulls images onto nodes before pods need them, using only spare quota. A rollout of
 // these images then starts without waiting for pulls.
 //
-// +kubebuilder:object:generate=false
+// +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
 // +kubebuilder:resource:scope=Namespaced,path=prepulls,categories=pace
 // +kubebuilder:printcolumn:name="Workload",type=string,JSONPath=`.spec.workload.name`
@@ -30,7 +30,7 @@ type PrePull struct {
 
 // PrePullList is a list of PrePulls.
 //
-// +kubebuilder:object:generate=false
+// +kubebuilder:object:root=true
 type PrePullList struct {
 	metav1.TypeMeta `json:",inline"`
 	metav1.ListMeta `json:"metadata,omitempty"`

@@ -118,11 +118,6 @@ func (s *PacePolicySpec) InEffect() *PacePolicySpec {
 	return spec
 }
 
-// EnginePauseOn returns when failing pulls pause a revision. A failure rate of 0 % means any failure in a sample.
-func (s *PacePolicySpec) EnginePauseOn() feedback.Threshold {
-	return s.InEffect().pauseThreshold()
-}
-
 // EvictsWithEmptyDir reports whether an emptyDir volume does not protect a pod from eviction.
 func (s *PacePolicySpec) EvictsWithEmptyDir() bool {
 	return s.Placement != nil && s.Placement.EvictWithEmptyDir
@@ -131,16 +126,6 @@ func (s *PacePolicySpec) EvictsWithEmptyDir() bool {
 // EngineFollow returns how pods go to nodes that have their image. Nil: the scheduler alone chooses.
 func (s *PacePolicySpec) EngineFollow() *engine.Follow {
 	return s.InEffect().follow()
-}
-
-// EngineWaves returns how many nodes pull at once for a workload.
-func (s *PacePolicySpec) EngineWaves() engine.Waves {
-	return s.InEffect().podWaves()
-}
-
-// EngineNodeWaves returns how many new nodes pull at once. The canary for pods counts for nodes too.
-func (s *PacePolicySpec) EngineNodeWaves() engine.Waves {
-	return s.InEffect().nodeWaves()
 }
 
 // HoldsNodes reports whether new nodes wait, and for how long at most.

@@ -82,7 +82,9 @@ func TestPolicyAnswers(t *testing.T) {
 	if a, b := spec.HoldFor(core.ClassRollout), spec.HoldFor(core.ClassCI); a != time.Minute || b != time.Minute {
 		t.Errorf("holds of %s and %s, want 1m for both", a, b)
 	}
-	if diff := cmp.Diff(engine.Waves{By: "Node"}, spec.EngineWaves()); diff != "" {
+	var group engine.Group
+	spec.ApplyTo(&group, v1alpha1.PlaceablePods)
+	if diff := cmp.Diff(engine.Waves{By: "Node"}, group.Waves); diff != "" {
 		t.Errorf("waves (-want +got):\n%s", diff)
 	}
 }

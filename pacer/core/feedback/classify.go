@@ -242,9 +242,6 @@ func (f Failure) OfWorkload() bool {
 	return !f.Suspect && slices.Contains(slices.Concat(refused, misnamed, made), f.Class)
 }
 
-// OfNode reports whether the node itself is at fault.
-func (f Failure) OfNode() bool { return slices.Contains(byNode, f.Class) }
-
 // OfRoute reports whether the registry, or the way to it, failed.
 func (c Class) OfRoute() bool { return slices.Contains(onTheWay, c) }
 
@@ -330,10 +327,6 @@ func sameHost(asked, image string) bool {
 	below := strings.HasSuffix(asked, "."+image) || strings.HasSuffix(image, "."+asked)
 	return asked == image || below || registries.Of(image).ServesFor(asked)
 }
-
-// ACRDomains is a regular expression for the domains of Azure Container Registry: those of the public cloud, China,
-// Germany and the US government. kubernetes-sigs/cloud-provider-azure has the same list.
-const ACRDomains = registries.ACRDomains
 
 // BareHost returns a registry host without its port, and one name for Docker Hub.
 func BareHost(h string) string {

@@ -125,8 +125,7 @@ var (
 	misnamed = []Class{ShortName}
 	made     = []Class{WrongPlatform, OldImage, NotAnImage, Policy, Retired}
 	onTheWay = []Class{Blocked, Storage, DNS, TLS, Timeout, Reset, Mirror}
-	overload = []Class{Timeout, Reset, Mirror} // how an overloaded server fails
-	byNode   = []Class{Disk, NodeTimeout, NodeStore, NodeNetwork, NodeConfig, Localhost}
+	overload = []Class{Timeout, Reset, Mirror}                                                                  // how an overloaded server fails
 	certain  = []Class{KubeletQPS, Throttled, Disk, NodeTimeout, NodeStore, NodeNetwork, NodeConfig, Localhost} // whatever happens beside them
 )
 

@@ -84,6 +84,17 @@ func TestPriceIsExactWhereNothingIsLeftToChance(t *testing.T) {
 	}
 }
 
+// marginal returns what more pods may add to the cost of n, for each account on which they add something.
+func marginal(asks []Ask, n, more int) map[core.AccountID]core.Units {
+	sum := map[core.AccountID]core.Units{}
+	for _, a := range asks {
+		if added := a.More(n, more); added > 0 {
+			sum[a.Account] += added
+		}
+	}
+	return sum
+}
+
 // Pods that are added one by one cost as much together as pods that are added at once.
 func TestMarginalAddsUp(t *testing.T) {
 	t.Parallel()
@@ -98,11 +109,11 @@ func TestMarginalAddsUp(t *testing.T) {
 		pods := rapid.IntRange(0, 12).Draw(t, "pods")
 		sum := map[core.AccountID]core.Units{}
 		for n := range pods {
-			for id, units := range Marginal(asks, n, 1) {
+			for id, units := range marginal(asks, n, 1) {
 				sum[id] += units
 			}
 		}
-		if diff := cmp.Diff(Marginal(asks, 0, pods), sum); diff != "" {
+		if diff := cmp.Diff(marginal(asks, 0, pods), sum); diff != "" {
 			t.Fatalf("at once (-) and one by one (+):\n%s", diff)
 		}
 	})
@@ -126,7 +137,7 @@ func TestAPodWithoutCapacityCostsANewNodeWithItsDaemonSets(t *testing.T) {
 		for i := range tc.daemonSets {
 			asks = append(asks, Ask{Account: "hub", Image: core.Image(fmt.Sprint("agent", i)), Price: 1, Grows: true, Room: tc.fit})
 		}
-		if got := Marginal(asks, 0, pods)["hub"]; got != tc.want {
+		if got := marginal(asks, 0, pods)["hub"]; got != tc.want {
 			t.Errorf("%s: the cost is %d, want %d", name, got, tc.want)
 		}
 	}

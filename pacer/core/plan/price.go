@@ -100,14 +100,3 @@ func (a Ask) More(n, more int) core.Units { return a.UpTo(n+more) - a.UpTo(n) }
 
 // Pulls reports whether a pod may cause a pull at all.
 func (a Ask) Pulls() bool { return a.Cold > 0 || a.Grows }
-
-// Marginal returns what more pods may add to the cost of n, for each account on which they add something.
-func Marginal(asks []Ask, n, more int) map[core.AccountID]core.Units {
-	sum := map[core.AccountID]core.Units{}
-	for _, a := range asks {
-		if added := a.More(n, more); added > 0 {
-			sum[a.Account] += added
-		}
-	}
-	return sum
-}

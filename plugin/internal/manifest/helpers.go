@@ -28,7 +28,6 @@ type helper struct {
 const (
 	ofPrometheus = "Prometheus PrometheusAgent Alertmanager ThanosRuler"
 	ofWorkflows  = "Workflow CronWorkflow WorkflowTemplate ClusterWorkflowTemplate"
-	ofTekton     = "Task ClusterTask TaskRun Pipeline PipelineRun"
 )
 
 var helpers = []helper{

@@ -107,7 +107,7 @@ func (r *Reader) readFile(from Origin) {
 	if text, err := r.options.ReadText(from.Name, MaxSize); err != nil {
 		r.Fail(from, err)
 	} else {
-		r.AddFrom(from, text)
+		r.Add(from, text)
 	}
 }
 
@@ -128,10 +128,7 @@ type file struct {
 
 // Add takes the text of a file, which must have passed input.Text. Only Finish parses it, so that input which exceeds a limit
 // in its last file is refused without waiting for the parser.
-func (r *Reader) Add(name string, text []byte) { r.AddFrom(Origin{Name: name}, text) }
-
-// AddFrom is Add for a text of any origin.
-func (r *Reader) AddFrom(from Origin, text []byte) {
+func (r *Reader) Add(from Origin, text []byte) {
 	r.refusal = cmp.Or(r.refusal, r.volume.Add(from.Name, text))
 	r.unparsed = append(r.unparsed, file{from: &from, text: text})
 }
@@ -140,7 +137,7 @@ func (r *Reader) AddFrom(from Origin, text []byte) {
 func (r *Reader) AddBuilt(from Origin, text []byte) {
 	r.built[from.Name] = true
 	r.visited[filepath.Clean(from.Name)] = true
-	r.AddFrom(from, text)
+	r.Add(from, text)
 }
 
 func (r *Reader) parse(f file) {

@@ -281,8 +281,8 @@ func TestTheReferenceHasTheLimits(t *testing.T) {
 func TestDenseInputIsRefusedBeforeAnyFileIsParsed(t *testing.T) {
 	t.Parallel()
 	r := NewReader(Options{Notef: func(string, ...any) {}})
-	r.Add("first", []byte("]"))
-	r.Add("dense", []byte(strings.Repeat("- {}\n", maxSeparators/2+1)))
+	r.Add(Origin{Name: "first"}, []byte("]"))
+	r.Add(Origin{Name: "dense"}, []byte(strings.Repeat("- {}\n", maxSeparators/2+1)))
 	err := r.Finish(nil)
 	if want := "dense: the input exceeds the limit of 4000000 keys and list items"; err == nil || err.Error() != want {
 		t.Errorf("got %v, want %q", err, want)

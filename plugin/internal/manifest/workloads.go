@@ -53,9 +53,6 @@ func (w Workload) Unknown() []string {
 // CountedBy says what the number of pods depends on. It is empty if the object sets it.
 func (w Workload) CountedBy() string { return w.countedBy }
 
-// ChosenBy says who chooses an image that the object does not name. It is empty if the object names all.
-func (w Workload) ChosenBy() string { return w.chosenBy }
-
 // mayPullMore reports whether there may be more pulls than the workload describes. Operators add pods and images of their own.
 func (w Workload) mayPullMore() bool {
 	return w.open || w.chosenBy != "" || kubeworkload.KindOf(w.Deployment.Kind).Short == ""

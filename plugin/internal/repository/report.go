@@ -81,7 +81,7 @@ func (r *repository) hand(out *output) {
 	if out.isBuilt {
 		r.reader.AddBuilt(out.origin, out.text)
 	} else {
-		r.reader.AddFrom(out.origin, out.text)
+		r.reader.Add(out.origin, out.text)
 	}
 }
 
