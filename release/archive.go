@@ -23,8 +23,8 @@ import (
 	"github.com/pullpace/pace/plugin"
 )
 
-// PluginPlatforms returns the platforms of the plugin.
-func PluginPlatforms() []Platform {
+// pluginPlatforms returns the platforms of the plugin.
+func pluginPlatforms() []Platform {
 	return []Platform{{"linux", "amd64"}, {"linux", "arm64"}, {"darwin", "amd64"}, {"darwin", "arm64"}, {"windows", "amd64"}}
 }
 

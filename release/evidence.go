@@ -31,7 +31,7 @@ import (
 // materials returns a bill of materials in CycloneDX: all modules in the programs, on any platform.
 func (t Tree) materials(ctx context.Context, c Commit) ([]byte, error) {
 	modules := sets.New("std@" + runtime.Version())
-	for _, p := range PluginPlatforms() { // they include those of the image
+	for _, p := range pluginPlatforms() { // they include those of the image
 		out, err := t.goCommand(ctx, p, "list", "-deps", "-f", "{{with .Module}}{{if .Version}}{{.Path}}@{{.Version}}{{end}}{{end}}", "./cmd/...").Output()
 		if err != nil {
 			return nil, fmt.Errorf("listing the modules for %s: %w", p, err)

@@ -17,8 +17,8 @@ import (
 	"github.com/pullpace/pace/plugin/image"
 )
 
-// ImagePlatforms returns the platforms of the controller's image.
-func ImagePlatforms() []Platform {
+// imagePlatforms returns the platforms of the controller's image.
+func imagePlatforms() []Platform {
 	return []Platform{{"linux", "amd64"}, {"linux", "arm64"}}
 }
 

@@ -80,7 +80,7 @@ func TestImageRunsThePlainProgramAsNobody(t *testing.T) {
 func index(t *testing.T) v1.ImageIndex {
 	t.Helper()
 	ix := mutate.IndexMediaType(empty.Index, types.OCIImageIndex)
-	for _, p := range ImagePlatforms() {
+	for _, p := range imagePlatforms() {
 		ix = mutate.AppendManifests(ix, mutate.IndexAddendum{
 			Add: made(t, "for "+p.String(), p, commit), Descriptor: v1.Descriptor{Platform: &v1.Platform{OS: p.OS, Architecture: p.Arch}},
 		})
@@ -114,7 +114,7 @@ func TestWrittenImageIsWhole(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, p := range ImagePlatforms() {
+	for _, p := range imagePlatforms() {
 		loaded, err := tarball.ImageFromPath(filepath.Join(dir, "pacer-"+p.OS+"-"+p.Arch+".tar"), &tag)
 		if err != nil {
 			t.Errorf("docker would not load %s: %v", p, err)

@@ -97,7 +97,7 @@ func TestManifestNamesEveryArchive(t *testing.T) {
 	t.Parallel()
 	var archives []pluginArchive
 	want := map[string]string{}
-	for _, p := range PluginPlatforms() {
+	for _, p := range pluginPlatforms() {
 		content := []byte("archive for " + p.String())
 		archives = append(archives, pluginArchive{p, content})
 		want[p.String()] = fmt.Sprintf("https://github.com/pullpace/pace/releases/download/v0.3.0/%s %x", p.archive(), sha256.Sum256(content))

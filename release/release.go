@@ -34,7 +34,7 @@ func (t Tree) Write(ctx context.Context, dir string, c Commit, onlyImage bool) (
 	if err := errors.Join(os.RemoveAll(dir), os.MkdirAll(dir, 0o755)); err != nil {
 		return Made{}, fmt.Errorf("emptying %s: %w", dir, err)
 	}
-	index, err := t.Image(ctx, c, ImagePlatforms()...)
+	index, err := t.Image(ctx, c, imagePlatforms()...)
 	if err != nil {
 		return Made{}, err
 	}
@@ -61,7 +61,7 @@ func (t Tree) Write(ctx context.Context, dir string, c Commit, onlyImage bool) (
 func (t Tree) writePlugin(ctx context.Context, dir string, c Commit, digest string) error {
 	stamp := Stamp{Version: c.Version, Digest: digest}
 	var archives []pluginArchive
-	for _, p := range PluginPlatforms() {
+	for _, p := range pluginPlatforms() {
 		content, err := t.Plugin(ctx, p, stamp, c.At)
 		if err != nil {
 			return err

@@ -23,8 +23,8 @@ const (
 	listedWithin = 2 * time.Minute
 )
 
-// AtUsualCap reports whether the list of a node is exactly as long as its kubelet usually allows.
-func AtUsualCap(n *corev1.Node) bool {
+// atUsualCap reports whether the list of a node is exactly as long as its kubelet usually allows.
+func atUsualCap(n *corev1.Node) bool {
 	listed := len(n.Status.Images)
 	return listed == DefaultCap || (listed == gkeCap && n.Labels[gkeLabel] != "")
 }
@@ -42,10 +42,10 @@ type node struct {
 	isCut bool
 }
 
-// AtCap reports whether the list of a node is exactly as long as its kubelet allows, by [AtUsualCap] or by its pods.
+// AtCap reports whether the list of a node is exactly as long as its kubelet allows, by [atUsualCap] or by its pods.
 func (c *Caps) AtCap(n *corev1.Node) bool {
 	known := c.byNode[n.Name]
-	return AtUsualCap(n) || (known != nil && known.isCut)
+	return atUsualCap(n) || (known != nil && known.isCut)
 }
 
 // Node takes in a node.
@@ -114,7 +114,7 @@ func (n *node) remove(p *corev1.Pod) {
 
 // check notes whether one of the pods shows that the list is cut.
 func (n *node) check(pods ...packed.Ref) {
-	if n.isCut || n.object == nil || AtUsualCap(n.object) {
+	if n.isCut || n.object == nil || atUsualCap(n.object) {
 		return
 	}
 	// Both times come from the node's clock.

@@ -16,9 +16,9 @@ const (
 	HubHeadersRead = "2026-11"
 )
 
-// ACRDomains is a regular expression for the domains of Azure Container Registry: those of the public cloud, China,
+// acrDomains is a regular expression for the domains of Azure Container Registry: those of the public cloud, China,
 // Germany and the US government. kubernetes-sigs/cloud-provider-azure has the same list.
-const ACRDomains = `azurecr\.(?:io|cn|de|us)`
+const acrDomains = `azurecr\.(?:io|cn|de|us)`
 
 const googleIdentity = "that the node's service account and access scopes allow reading Artifact Registry"
 
@@ -130,8 +130,8 @@ var profiles = []Profile{{
 	},
 }, {
 	Name:          "Azure Container Registry",
-	Pattern:       regexp.MustCompile(`\.` + ACRDomains + `$`),
-	Storage:       regexp.MustCompile(`\.(?:data\.` + ACRDomains + `|blob\.core\.(?:windows\.net|chinacloudapi\.cn|cloudapi\.de|usgovcloudapi\.net))$`),
+	Pattern:       regexp.MustCompile(`\.` + acrDomains + `$`),
+	Storage:       regexp.MustCompile(`\.(?:data\.` + acrDomains + `|blob\.core\.(?:windows\.net|chinacloudapi\.cn|cloudapi\.de|usgovcloudapi\.net))$`),
 	NodeIdentity:  "that the kubelet's identity has the AcrPull role (`az aks check-acr`)",
 	Token:         Token{Command: "az acr login --expose-token", Lifetime: 3 * time.Hour, Lasting: "a service principal or a repository-scoped token", Provider: "acr-credential-provider"},
 	UpstreamLogin: "give the cache rule a credential set",

@@ -55,7 +55,7 @@ type Record map[string]*Tally
 // Of returns the tally of a policy, and begins one if there is none.
 func (r Record) Of(now time.Time, policy string) *Tally {
 	if r[policy] == nil {
-		r[policy] = NewTally(now)
+		r[policy] = newTally(now)
 	}
 	return r[policy]
 }
@@ -73,7 +73,7 @@ type Tally struct {
 	workloads map[string]int64
 }
 
-func NewTally(now time.Time) *Tally { return Restore(now, Counts{}, nil, nil) }
+func newTally(now time.Time) *Tally { return Restore(now, Counts{}, nil, nil) }
 
 // Restore returns a tally that goes on from the counts before a restart.
 func Restore(since time.Time, total Counts, hours []Hour, workloads []Workload) *Tally {

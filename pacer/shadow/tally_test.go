@@ -10,7 +10,7 @@ import (
 
 func TestATallyKeepsTheHoursOfADay(t *testing.T) {
 	t.Parallel()
-	tally := NewTally(start)
+	tally := newTally(start)
 	// One pod an hour for two days. The pod of hour 7 waits for 7 minutes, and so on.
 	for h := range 48 {
 		now := start.Add(time.Duration(h)*time.Hour + 30*time.Minute)
@@ -36,7 +36,7 @@ func TestATallyKeepsTheHoursOfADay(t *testing.T) {
 
 func TestTallyKeepsFewWorkloads(t *testing.T) {
 	t.Parallel()
-	tally := NewTally(start)
+	tally := newTally(start)
 	for i := range 3 * maxWorkloads {
 		tally.countPod(start, fmt.Sprintf("Deployment/shop/once-%03d", i), true)
 		tally.countPod(start, "Deployment/shop/often", false)

@@ -163,8 +163,8 @@ type Kubelet struct {
 	RegisterWithTaints    []corev1.Taint `json:"registerWithTaints"`
 }
 
-// ReadKubelet parses a kubelet's answer to /configz.
-func ReadKubelet(configz []byte) (Kubelet, error) {
+// readKubelet parses a kubelet's answer to /configz.
+func readKubelet(configz []byte) (Kubelet, error) {
 	var answer struct {
 		Config Kubelet `json:"kubeletconfig"`
 	}
@@ -189,7 +189,7 @@ func AskKubelets(ctx context.Context, c *cluster.Cluster, nodes []string) (map[s
 		if err != nil {
 			return known, err
 		}
-		config, err := ReadKubelet(text)
+		config, err := readKubelet(text)
 		if err != nil {
 			return known, err
 		}

@@ -144,7 +144,7 @@ func (c *Cluster) Trace(ctx context.Context) ([]byte, error) {
 		return nil, err
 	}
 	if lease.Spec.HolderIdentity == nil {
-		return nil, ErrNoController
+		return nil, errNoController
 	}
 	pod := types.NamespacedName{Namespace: v1alpha1.Namespace, Name: *lease.Spec.HolderIdentity}
 	text, err := c.Ask(ctx, pod, v1alpha1.TracePort, "/v1/trace")

@@ -26,22 +26,22 @@ func Budgets(ctx context.Context, c client.Reader) ([]v1alpha1.PullBudget, error
 	return list, err
 }
 
-// Rows returns the rows of all budgets. The result is never nil, so JSON prints [] and not null.
-func Rows(budgets []v1alpha1.PullBudget) []view.Budget {
+// rows returns the rows of all budgets. The result is never nil, so JSON prints [] and not null.
+func rows(budgets []v1alpha1.PullBudget) []view.Budget {
 	rows := []view.Budget{}
 	for i := range budgets {
-		rows = append(rows, BudgetRows(&budgets[i])...)
+		rows = append(rows, budgetRows(&budgets[i])...)
 	}
 	return rows
 }
 
-// RowsAt is [Rows] for showing at that time. It marks the rows whose probe result is too old, and removes their
+// RowsAt is [rows] for showing at that time. It marks the rows whose probe result is too old, and removes their
 // forecasts. What was left at the last probe stays, with the time of that probe.
 func RowsAt(budgets []v1alpha1.PullBudget, now time.Time) []view.Budget {
 	all := []view.Budget{}
 	for i := range budgets {
 		b := &budgets[i]
-		rows := BudgetRows(b)
+		rows := budgetRows(b)
 		for j := range b.Status.Accounts {
 			if b.ReadingTooOld(&b.Status.Accounts[j], now) {
 				forgetOldReading(&rows[j])
@@ -61,8 +61,8 @@ func forgetOldReading(row *view.Budget) {
 	}
 }
 
-// BudgetRows returns one row for each account of a budget, or one if nothing was read yet.
-func BudgetRows(b *v1alpha1.PullBudget) []view.Budget {
+// budgetRows returns one row for each account of a budget, or one if nothing was read yet.
+func budgetRows(b *v1alpha1.PullBudget) []view.Budget {
 	accounts := b.Status.Accounts
 	if len(accounts) == 0 {
 		accounts = make([]v1alpha1.AccountStatus, 1)
@@ -198,7 +198,7 @@ func RefillEvery(budgets []v1alpha1.PullBudget) time.Duration {
 
 // LeastFree returns what the scarcest account has free for a rollout. It returns 0 if nothing is known.
 func LeastFree(budgets []v1alpha1.PullBudget) int64 {
-	all := view.Cost{Accounts: view.Each(Rows(budgets), Account)}
+	all := view.Cost{Accounts: view.Each(rows(budgets), Account)}
 	return max(ptr.Deref(all.Least(), 0), 0)
 }
 

@@ -22,7 +22,7 @@ func TestSharingARegistryWithPaceIsAProblemOnlyIfTheRegistryHasALimit(t *testing
 			Accounts:   []v1alpha1.AccountStatus{tc.account},
 			Conditions: []metav1.Condition{{Type: v1alpha1.ConditionOwnImageApart, Status: metav1.ConditionFalse}},
 		}}
-		if got := BudgetRows(budget)[0].Problems; len(got) != tc.problems {
+		if got := budgetRows(budget)[0].Problems; len(got) != tc.problems {
 			t.Errorf("%s: problems %v, want %d", name, got, tc.problems)
 		}
 	}

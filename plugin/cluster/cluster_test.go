@@ -162,8 +162,8 @@ func TestUndo(t *testing.T) {
 		t.Error("the hash of a ReplicaSet is in the template")
 	}
 	alone := fake.NewClientBuilder().WithScheme(scheme).WithObjects(d.DeepCopy()).Build()
-	if err := Undo(t.Context(), alone, d); !errors.Is(err, ErrNoPrevious) {
-		t.Errorf("got %v, want ErrNoPrevious", err)
+	if err := Undo(t.Context(), alone, d); !errors.Is(err, errNoPrevious) {
+		t.Errorf("got %v, want errNoPrevious", err)
 	}
 }
 

@@ -115,7 +115,7 @@ func Explain(err error, program string) error {
 			if m[6] != "" {
 				where = "in namespace " + m[6]
 			}
-			return &ForbiddenError{User: m[1], Verb: m[2], Resource: strings.TrimSuffix(m[3]+"."+m[4], "."), Where: where, err: err}
+			return &forbiddenError{User: m[1], Verb: m[2], Resource: strings.TrimSuffix(m[3]+"."+m[4], "."), Where: where, err: err}
 		}
 	case apierrors.IsUnauthorized(err):
 		return fmt.Errorf("the cluster does not accept these credentials: log in again, or choose another --context (%w)", err)
@@ -139,14 +139,14 @@ func Unseen(err error, notes *[]string, note string) error {
 	return nil
 }
 
-// ForbiddenError says what a user may not do, and which role would allow it.
-type ForbiddenError struct {
+// forbiddenError says what a user may not do, and which role would allow it.
+type forbiddenError struct {
 	User, Verb, Resource, Where string
 
 	err error
 }
 
-func (e *ForbiddenError) Error() string {
+func (e *forbiddenError) Error() string {
 	role := "the role pace-edit, or for " // the smallest role with this verb
 	switch reads := e.Verb == "get" || e.Verb == "list" || e.Verb == "watch"; {
 	case reads && e.Resource == "nodes": // no role for users allows that
@@ -162,4 +162,4 @@ func (e *ForbiddenError) Error() string {
 		e.User, e.Verb, e.Resource, e.Where, role)
 }
 
-func (e *ForbiddenError) Unwrap() error { return e.err }
+func (e *forbiddenError) Unwrap() error { return e.err }

@@ -77,13 +77,13 @@ func readHeartbeat(ctx context.Context, c client.Reader, name string) (lease coo
 	return lease, nil
 }
 
-var ErrNoController = errors.New("the controller is not installed")
+var errNoController = errors.New("the controller is not installed")
 
 // Working returns an error unless the controller completed a turn recently.
 func Working(c view.Controller, now time.Time, program string) error {
 	switch {
 	case !c.Installed:
-		return fmt.Errorf("%w: `%s install --dry-run` shows what that would create; nothing was changed", ErrNoController, program)
+		return fmt.Errorf("%w: `%s install --dry-run` shows what that would create; nothing was changed", errNoController, program)
 	case !c.Alive(now):
 		return fmt.Errorf("the controller has not reconciled since %s; check its pods in %s and run `%s status`; nothing was changed",
 			c.Heartbeat.UTC().Format(time.RFC3339), v1alpha1.Namespace, program)
@@ -110,10 +110,10 @@ func OptedIn(ctx context.Context, c client.Reader, namespace string) error {
 	return nil
 }
 
-// ErrSkew says that the versions of plugin and controller are too far apart: they may read an order differently.
-type ErrSkew struct{ Plugin, Controller string }
+// errSkew says that the versions of plugin and controller are too far apart: they may read an order differently.
+type errSkew struct{ Plugin, Controller string }
 
-func (e *ErrSkew) Error() string {
+func (e *errSkew) Error() string {
 	newer, older, remedy := "controller", "plugin", "`kubectl krew upgrade pace`"
 	if release(e.Controller).LessThan(release(e.Plugin)) {
 		newer, older, remedy = "plugin", "controller", "`install` upgrades it, one minor version at a time"
@@ -122,7 +122,7 @@ func (e *ErrSkew) Error() string {
 		e.Plugin, e.Controller, older, newer, remedy)
 }
 
-// Compatible returns an *ErrSkew if plugin and controller differ by a major version or by more than one minor version.
+// Compatible returns an *errSkew if plugin and controller differ by a major version or by more than one minor version.
 // A version that is no release, as of a local build, is compatible with everything.
 func Compatible(plugin string, c view.Controller) error {
 	ours, theirs := release(plugin), release(c.Version)
@@ -133,7 +133,7 @@ func Compatible(plugin string, c view.Controller) error {
 	if ours.Major() == theirs.Major() && apart <= 1 {
 		return nil
 	}
-	return &ErrSkew{Plugin: plugin, Controller: c.Version}
+	return &errSkew{Plugin: plugin, Controller: c.Version}
 }
 
 // release parses the version of a release. It returns nil for anything else.

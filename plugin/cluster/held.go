@@ -60,7 +60,7 @@ func JobGroup(j *batchv1.Job) view.HeldGroup {
 		Namespace: j.Namespace, Workload: Target{Kind: Job, Name: j.Name}.String(), Pods: workload.JobPods(j),
 		Since: j.CreationTimestamp.Time, Until: gate.HoldUntil(j),
 	}
-	g.Reason, g.Message = HoldReason(j)
+	g.Reason, g.Message = holdReason(j)
 	return g
 }
 
@@ -80,8 +80,8 @@ func awaitedPulls(obj client.Object) string {
 	return "waiting for Pace to admit its image pulls from " + view.Few(registries, 3)
 }
 
-// HoldReason reads why an object is held from its annotation, which has the form "Reason: message".
-func HoldReason(obj client.Object) (reason, message string) {
+// holdReason reads why an object is held from its annotation, which has the form "Reason: message".
+func holdReason(obj client.Object) (reason, message string) {
 	reason, message, known := strings.Cut(obj.GetAnnotations()[v1alpha1.AnnotationHoldReason], ": ")
 	if !known {
 		return "", awaitedPulls(obj)
@@ -99,7 +99,7 @@ func HeldNode(n *corev1.Node) (view.HeldNode, bool) {
 	if added := n.Spec.Taints[i].TimeAdded; added != nil {
 		h.Since = added.Time
 	}
-	h.Reason, h.Message = HoldReason(n)
+	h.Reason, h.Message = holdReason(n)
 	for _, c := range n.Status.Conditions { // a condition is newer than the annotation
 		if c.Type == v1alpha1.ConditionPullBudgetGranted && c.Status == corev1.ConditionFalse && c.Reason != "" {
 			h.Reason, h.Message = c.Reason, c.Message

@@ -66,7 +66,7 @@ func Current(d *appsv1.Deployment, sets []appsv1.ReplicaSet) (current, previous 
 	return current, previous
 }
 
-var ErrNoPrevious = errors.New("there is no earlier revision to roll back to")
+var errNoPrevious = errors.New("there is no earlier revision to roll back to")
 
 // Undo restores the template of the previous revision, unless somebody else has changed the Deployment.
 func Undo(ctx context.Context, c client.Client, d *appsv1.Deployment) error {
@@ -85,7 +85,7 @@ func undo(ctx context.Context, c client.Client, d *appsv1.Deployment, a *Argo) e
 	}
 	_, previous := Current(d, sets)
 	if previous == nil {
-		return ErrNoPrevious
+		return errNoPrevious
 	}
 	template, changed := previous.Spec.Template, d.DeepCopy()
 	delete(template.Labels, appsv1.DefaultDeploymentUniqueLabelKey) // the controller adds this label for each revision

@@ -80,8 +80,8 @@ func Join(images []v1.Image) (v1.ImageIndex, error) {
 	return index, nil
 }
 
-// ErrNotStatic means that a program needs a C library, which the image has not.
-var ErrNotStatic = errors.New("it is dynamically linked against this machine's C library")
+// errNotStatic means that a program needs a C library, which the image has not.
+var errNotStatic = errors.New("it is dynamically linked against this machine's C library")
 
 // PlatformOf returns the platform that a program runs on. It fails if that is not Linux.
 func PlatformOf(program []byte) (v1.Platform, error) {
@@ -94,7 +94,7 @@ func PlatformOf(program []byte) (v1.Platform, error) {
 	case p.Architecture == "":
 		return p, fmt.Errorf("it is for %s, and Pace runs on amd64 and arm64", file.Machine)
 	case slices.ContainsFunc(file.Progs, func(p *elf.Prog) bool { return p.Type == elf.PT_INTERP }):
-		return p, ErrNotStatic
+		return p, errNotStatic
 	}
 	return p, nil
 }

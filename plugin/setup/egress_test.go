@@ -76,7 +76,7 @@ func TestEgressReachesTheController(t *testing.T) {
 			case "Deployment/pacer":
 				d = &appsv1.Deployment{}
 				err = runtime.DefaultUnstructuredConverter.FromUnstructured(obj.Object, d)
-			case "ConfigMap/" + EgressName:
+			case "ConfigMap/" + egressName:
 				settings = &corev1.ConfigMap{}
 				err = runtime.DefaultUnstructuredConverter.FromUnstructured(obj.Object, settings)
 			}
@@ -98,7 +98,7 @@ func TestEgressReachesTheController(t *testing.T) {
 	for _, v := range d.Spec.Template.Spec.Containers[0].Env {
 		if v.ValueFrom != nil && v.ValueFrom.ConfigMapKeyRef != nil {
 			ref := v.ValueFrom.ConfigMapKeyRef
-			if ref.Name != EgressName || ref.Optional == nil || !*ref.Optional {
+			if ref.Name != egressName || ref.Optional == nil || !*ref.Optional {
 				t.Errorf("%s reads %+v: a controller without the ConfigMap would not start", v.Name, ref)
 			}
 			got[v.Name] = settings.Data[ref.Key]

@@ -128,7 +128,7 @@ func Render(src Source, o Override) ([]*unstructured.Unstructured, error) {
 	objects = slices.DeleteFunc(objects, func(obj *unstructured.Unstructured) bool { return o.omits(src, obj) })
 	if o.Egress != (Egress{}) { // second: after the namespace, before the Deployment that reads it
 		config := &unstructured.Unstructured{Object: map[string]any{
-			"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"name": EgressName, "namespace": v1alpha1.Namespace},
+			"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"name": egressName, "namespace": v1alpha1.Namespace},
 			"data": map[string]any{"httpsProxy": o.Egress.HTTPSProxy, "noProxy": o.Egress.NoProxy, "authorities": o.Egress.Authorities},
 		}}
 		label(config, partOf, "pullpace")
@@ -240,8 +240,8 @@ func (o Override) image(base, tag string) (string, error) {
 	return base + ":" + tag, nil
 }
 
-// EgressName is the name of the ConfigMap with the Egress.
-const EgressName = "pacer-egress"
+// egressName is the name of the ConfigMap with the Egress.
+const egressName = "pacer-egress"
 
 // Egress says how the controller's probes leave the cluster. Its zero value stands for no proxy.
 type Egress struct {

@@ -40,7 +40,6 @@ type Rollout struct {
 	Started   time.Time     `json:"started"`
 	At        time.Time     `json:"at"`
 	HeldMax   time.Duration `json:"-"` // how long a pod waited at most
-	Log       []string      `json:"-"` // the last changes, oldest first
 
 	HeldDeletion *HeldDeletion `json:"heldDeletion,omitempty"` // set while Pace keeps old pods running
 	PulledNodes  PulledNodes   `json:"pulledNodes,omitzero"`   // set once a node has pulled ahead

@@ -223,7 +223,6 @@ func sampleRollout() Rollout {
 		Reason: "WaitingForBudget", Message: "Docker Hub's rate limit is exhausted; needed: up to 30 pulls for 20 pods", Until: now.Add(time.Hour), Next: soon(),
 		Accounts: []Account{{Name: "docker.io/anonymous", Free: ptr[int64](0), ReadAt: now.Add(-9 * time.Second)}},
 		Errors:   Failures{Throttled: 1, Pull: 2}, Started: now.Add(-200 * time.Second), At: now,
-		Log: []string{"14:09:10 held: WaitingForBudget"},
 	}
 }
 

@@ -423,6 +423,6 @@ func rolloutHeading(w io.Writer, r Rollout, st Style) error {
 	}
 	p := fitted(st)
 	p.treeHeading(t)
-	p.repeated("", r.Log, faint)
+	p.repeated("", []string{"14:09:10 held: WaitingForBudget"}, faint)
 	return p.flush(w)
 }

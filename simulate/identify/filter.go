@@ -30,9 +30,9 @@ const (
 // giveUpAfter is how far a copy may fall behind the best one, in nats.
 const giveUpAfter = 40
 
-// Filter compares the ways in which an account may be counted. It is not safe for concurrent use, and times must not go
+// filter compares the ways in which an account may be counted. It is not safe for concurrent use, and times must not go
 // backwards.
-type Filter struct {
+type filter struct {
 	twins []*twin
 	best  float64 // the highest fit of all twins
 }
@@ -50,10 +50,10 @@ type Odds struct {
 	Share float64
 }
 
-// New returns a filter for an account that is full. limit and window are what its headers report, and every is the usual
+// newFilter returns a filter for an account that is full. limit and window are what its headers report, and every is the usual
 // time between two readings. It distinguishes starts of windows only as finely as readings can show them.
-func New(limit int64, window, every time.Duration) (*Filter, error) {
-	f := &Filter{}
+func newFilter(limit int64, window, every time.Duration) (*filter, error) {
+	f := &filter{}
 	edges := max(1, int((window+every-1)/max(every, window/1440)))
 	for _, rule := range []limiter.Type{limiter.RollingLog, limiter.TokenBucket, limiter.FixedWindow, limiter.SlidingCounter} {
 		phases := edges
@@ -73,7 +73,7 @@ func New(limit int64, window, every time.Duration) (*Filter, error) {
 }
 
 // Pulled charges units for our own pulls.
-func (f *Filter) Pulled(now kernel.Time, units int64) {
+func (f *filter) Pulled(now kernel.Time, units int64) {
 	for _, t := range f.twins {
 		t.limiter.Charge(now, units)
 	}
@@ -81,7 +81,7 @@ func (f *Filter) Pulled(now kernel.Time, units int64) {
 
 // Read takes in how many units are left. If a twin has more, others have pulled since the last reading, and it is
 // charged for them.
-func (f *Filter) Read(now kernel.Time, left int64) {
+func (f *filter) Read(now kernel.Time, left int64) {
 	f.best = math.Inf(-1)
 	for _, t := range f.twins {
 		missing := max(0, t.limiter.Remaining(now)) - left
@@ -93,7 +93,7 @@ func (f *Filter) Read(now kernel.Time, left int64) {
 }
 
 // Odds returns the four rules, the likeliest first.
-func (f *Filter) Odds() []Odds {
+func (f *filter) Odds() []Odds {
 	odds := []Odds{{Rule: limiter.RollingLog}, {Rule: limiter.FixedWindow}, {Rule: limiter.TokenBucket}, {Rule: limiter.SlidingCounter}}
 	total := 0.0
 	for _, t := range f.twins {
@@ -131,7 +131,7 @@ func Of(readings []Reading) ([]Odds, error) {
 		return nil, fmt.Errorf("%d readings of one limit with a window, want 2 at least", len(readings))
 	}
 	first := readings[0]
-	f, err := New(first.Limit, first.Window, usualGap(readings))
+	f, err := newFilter(first.Limit, first.Window, usualGap(readings))
 	if err != nil {
 		return nil, err
 	}

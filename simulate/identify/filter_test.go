@@ -21,7 +21,7 @@ const (
 // at random. It returns when the filter was sure of a rule for good, and which one.
 func found(t *testing.T, c limiter.Config, poll time.Duration, perWindow float64, seed uint64) (time.Duration, limiter.Type) {
 	t.Helper()
-	f, err := New(limit, window, poll)
+	f, err := newFilter(limit, window, poll)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -119,7 +119,7 @@ func TestOthersDoNotMisleadForLong(t *testing.T) {
 
 func TestWhatStatesNoWindowCannotBeIdentified(t *testing.T) {
 	t.Parallel()
-	if _, err := New(100, 0, poll); err == nil {
+	if _, err := newFilter(100, 0, poll); err == nil {
 		t.Error("a filter for a limit without a window")
 	}
 }

@@ -39,7 +39,7 @@ func Settle(spec *scenario.Spec, atATime int) (restore func()) {
 	}
 	limit := debug.SetMemoryLimit(-1)
 	if limit == math.MaxInt64 {
-		need := withGarbage(Kept(spec) * int64(max(atATime, 1)))
+		need := withGarbage(kept(spec) * int64(max(atATime, 1)))
 		if debug.SetMemoryLimit(max(minLimit, need)); need > minLimit {
 			debug.SetGCPercent(-1) // a run keeps most of what it allocates, so earlier collections would find little
 		}
@@ -52,13 +52,13 @@ func Settle(spec *scenario.Spec, atATime int) (restore func()) {
 
 // Collect frees what a large run has left. Otherwise [Settle] would let the next run add to that garbage, and double the peak.
 func Collect(spec *scenario.Spec) {
-	if withGarbage(Kept(spec)) > minLimit {
+	if withGarbage(kept(spec)) > minLimit {
 		runtime.GC()
 	}
 }
 
-// Kept returns about how many bytes a paced run of a scenario keeps at its end.
-func Kept(spec *scenario.Spec) int64 {
+// kept returns about how many bytes a paced run of a scenario keeps at its end.
+func kept(spec *scenario.Spec) int64 {
 	pods, replaced, nodes := spec.Pods(), map[string]int{}, spec.NewNodes()
 	for i := range spec.Timeline {
 		switch e := &spec.Timeline[i]; {

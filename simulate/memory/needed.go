@@ -17,7 +17,7 @@ func Needed(spec *scenario.Spec, atATime int) int64 {
 	var largest, runs, results int64
 	for _, v := range spec.Variants() {
 		count := int64(len(v.Spec.Policies) * max(v.Spec.Replications, 1))
-		largest = max(largest, Kept(&v.Spec)+onNodes(&v.Spec))
+		largest = max(largest, kept(&v.Spec)+onNodes(&v.Spec))
 		runs += count
 		results += count * oneResult(&v.Spec)
 	}

@@ -85,8 +85,8 @@ func MetricOf(name string) (Metric, error) {
 // Ops returns the comparisons that goals can use.
 func Ops() []string { return []string{"==", "!=", "<", "<=", ">", ">="} }
 
-// Holds compares a figure with a value. It returns false if there is no figure.
-func Holds(actual *float64, op string, value float64) bool {
+// holds compares a figure with a value. It returns false if there is no figure.
+func holds(actual *float64, op string, value float64) bool {
 	if actual == nil {
 		return false
 	}
@@ -106,7 +106,7 @@ func (g Goal) Check(replications []Policy) (Goal, error) {
 	}
 	for _, p := range slices.Backward(replications) { // so that the figure of replication 0 stays
 		g.Actual = m.Of(p)
-		if !Holds(g.Actual, g.Op, g.Value) {
+		if !holds(g.Actual, g.Op, g.Value) {
 			g.MissedIn++
 		}
 	}
@@ -178,11 +178,11 @@ func (m Metric) Figure(v *float64) string {
 	case v != nil && *v == float64(int64(*v)):
 		return Grouped(int64(*v))
 	}
-	return Ratio(v)
+	return ratio(v)
 }
 
-// Ratio writes a ratio to the bound.
-func Ratio(r *float64) string {
+// ratio writes a ratio to the bound.
+func ratio(r *float64) string {
 	if r == nil {
 		return "-"
 	}

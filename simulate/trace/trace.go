@@ -268,8 +268,8 @@ func (r Row) Within() bool {
 	return *r.Actual >= *r.Min && *r.Actual <= *r.Max
 }
 
-// Compared returns the metrics that Compare uses, in order.
-func Compared() []string {
+// compared returns the metrics that Compare uses, in order.
+func compared() []string {
 	return []string{
 		"unitsCharged", "pulls", "throttled", "throttledAttempts", "unfinishedPods",
 		"podReadySeconds.p50", "podReadySeconds.p95", "podReadySeconds.max",
@@ -280,7 +280,7 @@ func Compared() []string {
 func (r Run) Compare(predicted report.Policy) ([]Row, error) {
 	actual, registryTold := r.Actual()
 	var rows []Row
-	for _, name := range Compared() {
+	for _, name := range compared() {
 		metric, _ := report.MetricOf(name) // all of them exist
 		row := Row{Metric: name, Predicted: metric.Of(predicted)}
 		if registryTold || name != "unitsCharged" && name != "throttled" { // only a registry knows these two

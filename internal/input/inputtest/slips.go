@@ -140,7 +140,7 @@ func (m *maker) slipsOfValue(value *yaml.Node) {
 		if value.Tag == "!!int" {
 			m.add("a word for a number", `number|want int`, true, number, field+"many")
 		}
-		if strings.HasPrefix(value.Value, NamePrefix) && m.key.Value != "name" {
+		if strings.HasPrefix(value.Value, namePrefix) && m.key.Value != "name" {
 			m.add("a name that refers to nothing", value.Value+"x", false, number, field+value.Value+"x")
 		}
 	case len(value.Content) == 0:
@@ -162,8 +162,8 @@ func (m *maker) slipsOfValue(value *yaml.Node) {
 	}
 }
 
-// NamePrefix begins the names that other fields of a sample refer to.
-const NamePrefix = "my-"
+// namePrefix begins the names that other fields of a sample refer to.
+const namePrefix = "my-"
 
 // block returns a copy of the lines of a value.
 func (m *maker) block(value *yaml.Node) []string {

@@ -81,7 +81,7 @@ func (a Additions) WithDaemonSets(sets []appsv1.DaemonSet) Additions {
 }
 
 func BundleFor(a Additions, node inspect.NodeTemplate, rules *ruleset.Rules, accounts AccountsFunc) Bundle {
-	return BundleOf(ToBundle{Node: node, DaemonSets: a.DaemonSets, Rules: rules, NamespaceLabels: a.NamespaceLabels, accounts: accounts})
+	return bundleOf(toBundle{Node: node, DaemonSets: a.DaemonSets, Rules: rules, NamespaceLabels: a.NamespaceLabels, accounts: accounts})
 }
 
 // AddedNodes is what one autoscaler would add for the pods of a pool.

@@ -14,9 +14,9 @@ import (
 	"github.com/pullpace/pace/pacer/core/engine"
 )
 
-// ToBundle is a node, existing or to come, and what would run on it. BundleOf only reads the
+// toBundle is a node, existing or to come, and what would run on it. bundleOf only reads the
 // objects.
-type ToBundle struct {
+type toBundle struct {
 	Node inspect.NodeTemplate
 	// DaemonSets are those of the whole cluster, in any order.
 	DaemonSets []*appsv1.DaemonSet
@@ -58,10 +58,10 @@ type BundleImage struct {
 	For []workload.Owner
 }
 
-// BundleOf returns what a node pulls for itself: the images of all DaemonSets that run there once
+// bundleOf returns what a node pulls for itself: the images of all DaemonSets that run there once
 // it is ready, each once. They come in the order of the DaemonSets by namespace and name, init
 // containers first.
-func BundleOf(in ToBundle) Bundle {
+func bundleOf(in toBundle) Bundle {
 	in.Rules = cmp.Or(in.Rules, &ruleset.Rules{})
 	if in.NamespaceLabels == nil {
 		in.NamespaceLabels = func(string) map[string]string { return nil }
@@ -108,7 +108,7 @@ func (b *Bundle) add(image BundleImage, owner workload.Owner) {
 	}
 }
 
-func (in ToBundle) image(pull inspect.Pull, spec *corev1.PodSpec, namespace string, node *corev1.Node) BundleImage {
+func (in toBundle) image(pull inspect.Pull, spec *corev1.PodSpec, namespace string, node *corev1.Node) BundleImage {
 	out := BundleImage{Pull: pull, Present: slices.Contains(in.Node.Images, pull.Image) && !(pull.Always && in.Node.AlwaysCosts)}
 	budgets := ruleset.BudgetsFor(in.Rules, pull.Host, spec, in.NamespaceLabels(namespace))
 	if b, group := ruleset.BudgetOnNode(budgets, node); b != nil {

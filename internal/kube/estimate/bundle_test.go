@@ -85,7 +85,7 @@ func TestRunsOn(t *testing.T) {
 			if tc.set != nil {
 				tc.set(set)
 			}
-			if got := len(BundleOf(ToBundle{Node: tc.node, DaemonSets: []*appsv1.DaemonSet{set}}).DaemonSets) == 1; got != tc.want {
+			if got := len(bundleOf(toBundle{Node: tc.node, DaemonSets: []*appsv1.DaemonSet{set}}).DaemonSets) == 1; got != tc.want {
 				t.Errorf("runs there %v, want %v", got, tc.want)
 			}
 		})
@@ -130,7 +130,7 @@ func TestBundleImages(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			rules := mustRules(t, []v1alpha1.PullBudget{kubetest.Budget("hub", "docker.io")})
-			got := BundleOf(ToBundle{Node: tc.node, DaemonSets: tc.sets, Rules: rules, Sandbox: tc.sandbox})
+			got := bundleOf(toBundle{Node: tc.node, DaemonSets: tc.sets, Rules: rules, Sandbox: tc.sandbox})
 			if diff := cmp.Diff(tc.want, got.Images); diff != "" {
 				t.Errorf("images (-want +got):\n%s", diff)
 			}
@@ -147,7 +147,7 @@ func TestBundleDrawsOnTheNodesAccount(t *testing.T) {
 		}
 	}
 	rules := mustRules(t, []v1alpha1.PullBudget{kubetest.Budget("a", "docker.io", inZone("a")), kubetest.Budget("b", "docker.io", inZone("b"))})
-	bundle := BundleOf(ToBundle{Node: inspect.NodeTemplate{Labels: map[string]string{"zone": "b"}}, DaemonSets: []*appsv1.DaemonSet{kubetest.DaemonSet("cni")}, Rules: rules})
+	bundle := bundleOf(toBundle{Node: inspect.NodeTemplate{Labels: map[string]string{"zone": "b"}}, DaemonSets: []*appsv1.DaemonSet{kubetest.DaemonSet("cni")}, Rules: rules})
 	if got := bundle.Images[0]; got.Account != "docker.io/anonymous@b" || got.Budget != "b" {
 		t.Errorf("draws on %q of %q, want docker.io/anonymous@b of b", got.Account, got.Budget)
 	}
@@ -181,7 +181,7 @@ func TestBundleLeaks(t *testing.T) {
 			if tc.want {
 				want = []workload.Owner{{Kind: "DaemonSet", Namespace: "kube-system", Name: "proxy"}}
 			}
-			if diff := cmp.Diff(want, BundleOf(ToBundle{DaemonSets: sets}).Leaks); diff != "" {
+			if diff := cmp.Diff(want, bundleOf(toBundle{DaemonSets: sets}).Leaks); diff != "" {
 				t.Errorf("leaks (-want +got):\n%s", diff)
 			}
 		})

@@ -132,8 +132,8 @@ func newNodesQuoting(in ToQuoteNodes) *nodesQuoting {
 	for i := range in.Namespaces {
 		labels[in.Namespaces[i].Name] = in.Namespaces[i].Labels
 	}
-	q.toBundle = ToBundle{Node: in.Node, DaemonSets: in.DaemonSets, Rules: in.Rules, NamespaceLabels: func(namespace string) map[string]string { return labels[namespace] }}
-	q.bundle = BundleOf(q.toBundle)
+	q.toBundle = toBundle{Node: in.Node, DaemonSets: in.DaemonSets, Rules: in.Rules, NamespaceLabels: func(namespace string) map[string]string { return labels[namespace] }}
+	q.bundle = bundleOf(q.toBundle)
 	q.daemonImages = len(q.bundle.Images)
 	return q
 }
@@ -183,7 +183,7 @@ type nodesQuoting struct {
 	// bundle has first the images that every new node pulls for its DaemonSets, then those of pods
 	// that come to it.
 	bundle       Bundle
-	toBundle     ToBundle
+	toBundle     toBundle
 	daemonImages int                // how many of the images are those of DaemonSets
 	podsWanting  map[core.Image]int // how many pods pull an image
 

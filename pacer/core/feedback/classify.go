@@ -323,13 +323,13 @@ func kindOf(text, host string, asked request, mirrored bool) Kind {
 
 // sameHost reports whether the host that was asked belongs to the registry of the image, as far as names tell.
 func sameHost(asked, image string) bool {
-	asked, image = BareHost(asked), BareHost(image)
+	asked, image = bareHost(asked), bareHost(image)
 	below := strings.HasSuffix(asked, "."+image) || strings.HasSuffix(image, "."+asked)
 	return asked == image || below || registries.Of(image).ServesFor(asked)
 }
 
-// BareHost returns a registry host without its port, and one name for Docker Hub.
-func BareHost(h string) string {
+// bareHost returns a registry host without its port, and one name for Docker Hub.
+func bareHost(h string) string {
 	h, _, _ = strings.Cut(strings.ToLower(h), ":")
 	return core.RegistryHost(h)
 }

@@ -283,7 +283,7 @@ func (e Evidence) verdict() Fault {
 	e.add(mirrored, e.Mirrored)
 	e.add(serverError, e.ServerError)
 	e.add(noProvider, e.Class == NoLogin && e.Also != Auth && registries.Of(e.Host).NodeIdentity != "")
-	e.add(clusterName, strings.HasSuffix(BareHost(e.Failure.Host), ".svc") || strings.HasSuffix(BareHost(e.Failure.Host), ".cluster.local"))
+	e.add(clusterName, strings.HasSuffix(bareHost(e.Failure.Host), ".svc") || strings.HasSuffix(bareHost(e.Failure.Host), ".cluster.local"))
 	f := Fault{}
 	if i := slices.IndexFunc(verdicts, func(v verdict) bool {
 		concerned := slices.Contains(v.classes, e.Class) || v.classes == nil && !slices.Contains(certain, e.Class)

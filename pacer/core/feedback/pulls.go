@@ -275,7 +275,7 @@ func (r *Recent) See(now time.Time, host string, f Failure) Failure {
 	if f.Class == Throttled {
 		r.Throttled(now, host)
 	}
-	throttledAt, known := r.throttledAt[BareHost(host)]
+	throttledAt, known := r.throttledAt[bareHost(host)]
 	f.Suspect = known && f.mayBeDisguised() && now.Sub(throttledAt) <= DisguiseWindow
 	return f
 }
@@ -284,7 +284,7 @@ func (f Failure) mayBeDisguised() bool { return f.Class == Mirror || slices.Cont
 
 // Throttled notes a 429 from a registry. It may have answered a pull or a probe.
 func (r *Recent) Throttled(now time.Time, host string) {
-	host = BareHost(host)
+	host = bareHost(host)
 	if r.throttledAt == nil {
 		r.throttledAt = map[string]time.Time{}
 	}

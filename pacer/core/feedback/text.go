@@ -150,6 +150,6 @@ func twoRegistries(text string) bool {
 // docker.io/library/nginx. Everybody may read those, so it does not exist: mostly its name lacks the registry. A login
 // that is wrong is refused in other words.
 func officialImage(text, host string) bool {
-	return BareHost(host) == core.DockerHub && strings.Contains(text, "docker.io/library/") &&
+	return bareHost(host) == core.DockerHub && strings.Contains(text, "docker.io/library/") &&
 		says(text, "access denied", "access to the resource is denied", "insufficient_scope")
 }

@@ -22,8 +22,8 @@ var (
 	nestedField = regexp.MustCompile(`^[\w-]+:\s*$|^[a-zA-Z]+-[\w-]*:`)
 )
 
-// FailedOutput returns the line in which a text has the message of a failed command, or 0.
-func FailedOutput(text []byte) int {
+// failedOutput returns the line in which a text has the message of a failed command, or 0.
+func failedOutput(text []byte) int {
 	const longestLine = 1 << 10 // the patterns are for the start of a line, and JSON may have only one
 	hasObjects := bytes.Contains(text, []byte("apiVersion"))
 	number, isFirst := 0, true
@@ -46,7 +46,7 @@ func FailedOutput(text []byte) int {
 
 // omitFailedOutput records the message of a failed command in a text. It reports whether the text has nothing else to read.
 func (r *Reader) omitFailedOutput(from *Origin, text []byte) bool {
-	line := FailedOutput(text)
+	line := failedOutput(text)
 	if line == 0 {
 		return false
 	}

@@ -167,7 +167,7 @@ func Unrelated(path string, text []byte) string {
 	switch {
 	case IsValuesFile(path), strings.HasPrefix(filepath.Base(path), ".argocd-source"):
 		return ""
-	case FailedOutput(text) > 0 && !IsToolFile(path) && !(filepath.Ext(path) == ".json" && likeJSON.Match(text)): // an API's error is a common fixture
+	case failedOutput(text) > 0 && !IsToolFile(path) && !(filepath.Ext(path) == ".json" && likeJSON.Match(text)): // an API's error is a common fixture
 		return ""
 	case !podWords.Match(text):
 		return "has no Kubernetes object, and describes no pods"

@@ -11,8 +11,8 @@ import (
 	"github.com/pullpace/pace/plugin/view"
 )
 
-// AddKept adds to the branches of a workload its old pods whose deletion is held, and shows which nodes pull for their replacements.
-func AddKept(b *view.Branches, pods []corev1.Pod) {
+// addKept adds to the branches of a workload its old pods whose deletion is held, and shows which nodes pull for their replacements.
+func addKept(b *view.Branches, pods []corev1.Pod) {
 	index := map[string]int{}
 	for i, n := range b.Nodes {
 		index[n.Name] = i

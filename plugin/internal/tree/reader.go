@@ -33,7 +33,7 @@ type Reader struct {
 	c       *cluster.Cluster
 	target  cluster.Target
 	Started time.Time
-	builder *Builder
+	builder *builder
 	nodes   cache.Store // nil if they are not watched
 	unknown []string
 	lost    lostImages
@@ -47,7 +47,7 @@ type Reader struct {
 }
 
 func NewReader(s *cli.Session, c *cluster.Cluster, target cluster.Target) *Reader {
-	return &Reader{s: s, c: c, target: target, Started: s.Env.Now(), builder: NewBuilder()}
+	return &Reader{s: s, c: c, target: target, Started: s.Env.Now(), builder: newBuilder()}
 }
 
 // WatchNodes watches all nodes until ctx ends. A user who may not list them still sees the nodes of the pods.
@@ -133,7 +133,7 @@ func (r *Reader) addKept(ctx context.Context, t *view.Tree, pods []corev1.Pod) {
 	t.PulledNodes = holds.PulledNodesOf(r.target, pods)
 	kept := view.Where(pods, func(p corev1.Pod) bool { return gate.Kept(&p) && cluster.OwnerOf(&p) == r.target.String() })
 	if t.HeldDeletion = holds.DeletionOfOne(ctx, r.c.Client, kept, r.reasons); t.HeldDeletion != nil {
-		AddKept(&t.Branches, kept)
+		addKept(&t.Branches, kept)
 		holds.NoteSuccessors(t.Held, []view.HeldDeletion{*t.HeldDeletion})
 	}
 }

@@ -22,21 +22,21 @@ import (
 	"github.com/pullpace/pace/plugin/view"
 )
 
-// Builder builds the branches of one tree again and again. It remembers which nodes were throttled, because a pod's status forgets
+// builder builds the branches of one tree again and again. It remembers which nodes were throttled, because a pod's status forgets
 // that when its pull succeeds.
-type Builder struct {
+type builder struct {
 	fleet     *estimate.Fleet
 	nodes     map[string]*corev1.Node
 	throttled sets.Set[string]
 }
 
-// NewBuilder returns a builder that knows no nodes.
-func NewBuilder() *Builder {
-	return &Builder{fleet: estimate.NewFleet(), throttled: sets.New[string]()}
+// newBuilder returns a builder that knows no nodes.
+func newBuilder() *builder {
+	return &builder{fleet: estimate.NewFleet(), throttled: sets.New[string]()}
 }
 
 // SetNodes replaces the known nodes.
-func (b *Builder) SetNodes(nodes []*corev1.Node) {
+func (b *builder) SetNodes(nodes []*corev1.Node) {
 	before := b.nodes
 	b.nodes = make(map[string]*corev1.Node, len(nodes))
 	for _, n := range nodes {
@@ -61,7 +61,7 @@ type Pods struct {
 
 // Workload returns the branches for the pods of one revision. toCome is how many pods are still to be created. Nodes without a
 // pod are included if they have the image, or may have to pull it.
-func (b *Builder) Workload(template *corev1.PodSpec, pods Pods, toCome int) view.Branches {
+func (b *builder) Workload(template *corev1.PodSpec, pods Pods, toCome int) view.Branches {
 	places := b.fleet.Places(template)
 	warm := warmNodes(places, pods.Items)
 	byNode, pending := b.sort(pods, func(*corev1.Pod) sets.Set[string] { return warm })
@@ -78,8 +78,8 @@ func (b *Builder) Workload(template *corev1.PodSpec, pods Pods, toCome int) view
 	})
 }
 
-// Pool returns the branches for all known nodes, which are those of one pool. pods are from [Builder.PoolPods].
-func (b *Builder) Pool(pods Pods) view.Branches {
+// Pool returns the branches for all known nodes, which are those of one pool. pods are from [builder.PoolPods].
+func (b *builder) Pool(pods Pods) view.Branches {
 	siblings := map[types.UID][]*corev1.Pod{}
 	for _, pod := range pods.Items {
 		siblings[templateOf(pod)] = append(siblings[templateOf(pod)], pod)
@@ -106,7 +106,7 @@ func (b *Builder) Pool(pods Pods) view.Branches {
 }
 
 // PoolPods returns the pods that are on the known nodes, or that have no node and may use one of them or the pool's next node.
-func (b *Builder) PoolPods(next inspect.NodeTemplate, all []*corev1.Pod) []*corev1.Pod {
+func (b *builder) PoolPods(next inspect.NodeTemplate, all []*corev1.Pod) []*corev1.Pod {
 	toCome := corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "next", Labels: next.Labels}, Spec: corev1.NodeSpec{Taints: next.Taints}}
 	future := estimate.FleetOf([]corev1.Node{toCome}, nil)
 	fits := map[types.UID]bool{}
@@ -166,7 +166,7 @@ func warmNodes(places []estimate.Place, pods []*corev1.Pod) sets.Set[string] {
 }
 
 // sort returns the pods of each node, and the pods without a node. warmFor returns the nodes that have the images of a pod.
-func (b *Builder) sort(pods Pods, warmFor func(*corev1.Pod) sets.Set[string]) (byNode map[string][]view.TreePod, pending []view.TreePod) {
+func (b *builder) sort(pods Pods, warmFor func(*corev1.Pod) sets.Set[string]) (byNode map[string][]view.TreePod, pending []view.TreePod) {
 	byNode = map[string][]view.TreePod{}
 	active := view.Where(pods.Items, isActive)
 	slices.SortFunc(active, func(a, b *corev1.Pod) int {
@@ -220,7 +220,7 @@ func waitingReason(pod *corev1.Pod) string {
 }
 
 // branches returns the nodes by name. idle gives the state of a node that takes pods and pulls nothing.
-func (b *Builder) branches(byNode map[string][]view.TreePod, pending []view.TreePod, idle func(name string) view.TreeState) view.Branches {
+func (b *builder) branches(byNode map[string][]view.TreePod, pending []view.TreePod, idle func(name string) view.TreeState) view.Branches {
 	out := view.Branches{Nodes: []view.TreeNode{}, Pending: append([]view.TreePod{}, pending...)}
 	for _, name := range slices.Sorted(maps.Keys(byNode)) {
 		node := view.TreeNode{Name: name, Pods: append([]view.TreePod{}, byNode[name]...)}
@@ -236,7 +236,7 @@ func (b *Builder) branches(byNode map[string][]view.TreePod, pending []view.Tree
 }
 
 // stateOfNode returns no state for a node that takes pods and pulls nothing.
-func (b *Builder) stateOfNode(name string, pods []view.TreePod) (state view.TreeState, reason string) {
+func (b *builder) stateOfNode(name string, pods []view.TreePod) (state view.TreeState, reason string) {
 	for _, state := range []view.TreeState{view.TreeThrottled, view.TreeFailing, view.TreePulling} {
 		if slices.ContainsFunc(pods, func(p view.TreePod) bool { return p.State == state }) {
 			return state, ""
