@@ -39,11 +39,22 @@ type Move struct {
 	Spreads bool
 	// Relocates says that the release changes where the pods prefer to run.
 	Relocates bool
+	// Stateful says that the pods may hold data or a quorum.
+	Stateful bool
+	// Tied says that a volume or a device may tie the replacement to the old pod's node.
+	Tied bool
+	// NeedsImages says that no node could pull, so that the caller lists only targets that have the images.
+	NeedsImages bool
 }
 
 // Stays reports whether a target is chosen whatever the others are, so that a caller need not list those. On the old pod's node,
-// the volumes and the spread of the workload stay as they are.
-func (m Move) Stays(t Target) bool { return t.Own && !t.Blocked && !m.Relocates }
+// the volumes and the spread of the workload stay as they are. A stateful pod leaves a sibling if it can.
+func (m Move) Stays(t Target) bool {
+	return t.Own && !t.Blocked && !m.Relocates && (m.Tied || !m.packs(t))
+}
+
+// packs reports whether the replacement may not go to a target for the sake of its images.
+func (m Move) packs(t Target) bool { return m.Stateful && t.Siblings > 0 }
 
 // Choose returns the index of the best target, or -1 if there is none. If the pod moves while pulls are at risk, a node that has the
 // images comes first, unless it would then run the whole workload. Otherwise the pods are spread as the scheduler would spread them.
@@ -53,8 +64,12 @@ func (m Move) Stays(t Target) bool { return t.Own && !t.Blocked && !m.Relocates 
 func (m Move) Choose(targets []Target) int {
 	savesPulls := !slices.Contains([]Risk{Always, Requested, OtherNodesLack}, m.Risk) && !m.Spreads
 	gathers := func(t Target) bool { return m.Siblings > 0 && t.Siblings >= m.Siblings }
+	savesPull := func(t Target) bool { return savesPulls && t.Has && !m.packs(t) }
 	best := -1
 	for i, t := range targets {
+		if m.NeedsImages && !t.Own && m.packs(t) {
+			continue
+		}
 		if best < 0 {
 			best = i
 			continue
@@ -64,7 +79,7 @@ func (m Move) Choose(targets []Target) int {
 			trueFirst(m.Stays(t), m.Stays(b)),
 			trueFirst(!t.Blocked, !b.Blocked),
 			trueFirst(!gathers(t), !gathers(b)),
-			trueFirst(savesPulls && t.Has, savesPulls && b.Has),
+			trueFirst(savesPull(t), savesPull(b)),
 			cmp.Compare(b.Preference, t.Preference),
 			cmp.Compare(t.Siblings, b.Siblings),
 			trueFirst(t.Has, b.Has),

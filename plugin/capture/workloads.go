@@ -188,6 +188,9 @@ func (s *capture) draftWorkload(w *workload) (d draft.Workload, leftOut []string
 	}
 	s.addContainers(&d, w.sample)
 	addEvictionRules(&d, w.sample)
+	if d.Kind == "" || d.Kind == scenario.Rollout { // for the others, the kind decides
+		d.PersistentStorage = kubeworkload.IsStateful(w.owner, w.sample)
+	}
 	if class := s.classOf(w); class != core.ClassRollout {
 		d.Class = scenario.Class(class.String())
 	}

@@ -108,3 +108,9 @@ func (w *World) Targets(id PodID) (targets []Target, rules Separation) {
 	}
 	return targets, rules
 }
+
+// SiblingsOnNode returns how many other pods of its workload share the node of a pod.
+func (w *World) SiblingsOnNode(id PodID) int {
+	n := w.nodes[w.pods[id].node]
+	return int(w.sets[w.pods[id].set].workload.byGroup[n.group.id].pods(n.place)) - 1
+}

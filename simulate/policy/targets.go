@@ -11,14 +11,14 @@ import (
 
 // choose returns the node for the replacement of a pod, or None.
 func (d *deletions) choose(r *heldRollout, id model.PodID, risk pullfirst.Risk) model.NodeID {
-	return d.chooseAmong(r, id, risk, func(model.NodeID) bool { return true })
+	return d.chooseAmong(r, id, pullfirst.Move{Risk: risk}, func(model.NodeID) bool { return true })
 }
 
 // alternativeFor returns the node that pulls for a hold from now on. That is another if [pullfirst.Search] wants one now.
 func (d *deletions) alternativeFor(h *heldDeletion) model.NodeID {
 	next := replicaSet{h.rollout.workload.id, h.rollout.revision}
 	return h.search.Next(d.now(), h.hold, h.node, func(except []model.NodeID, onlyWarm bool) (model.NodeID, bool) {
-		node := d.chooseAmong(h.rollout, h.pod, pullfirst.NodeFails, func(node model.NodeID) bool {
+		node := d.chooseAmong(h.rollout, h.pod, pullfirst.Move{Risk: pullfirst.NodeFails, NeedsImages: onlyWarm}, func(node model.NodeID) bool {
 			_, asked := d.probes.imagesFor(next, []model.NodeID{node})
 			return !slices.Contains(except, node) && (!onlyWarm || len(asked) == 0)
 		})
@@ -26,28 +26,39 @@ func (d *deletions) alternativeFor(h *heldDeletion) model.NodeID {
 	})
 }
 
-func (d *deletions) chooseAmong(r *heldRollout, id model.PodID, risk pullfirst.Risk, qualifies func(model.NodeID) bool) model.NodeID {
-	move := pullfirst.Move{Risk: risk, Siblings: d.world.Workload(r.workload.id).Replicas - 1}
+func (d *deletions) chooseAmong(r *heldRollout, id model.PodID, move pullfirst.Move, qualifies func(model.NodeID) bool) model.NodeID {
+	move.Siblings = d.world.Workload(r.workload.id).Replicas - 1
+	move.Stateful = isStateful(r.workload.spec)
 	own := d.world.Pod(id).Node
-	isBlocked := func(node model.NodeID) bool { return r.waitsForOldPods() && d.world.Blocks(id, node, 0) }
-	mayStay := !r.drain && !d.world.Node(own).Cordoned
-	if r.workload.spec.Kind == scenario.DaemonSet || mayStay && qualifies(own) && move.Stays(pullfirst.Target{Own: true, Blocked: isBlocked(own)}) {
+	if r.workload.spec.Kind == scenario.DaemonSet {
 		return own
+	}
+	isBlocked := func(node model.NodeID) bool { return r.waitsForOldPods() && d.world.Blocks(id, node, 0) }
+	lacksImages := func(node model.NodeID) bool {
+		return slices.ContainsFunc(r.images, func(image model.ImageID) bool { return !d.world.Holds(node, image) })
+	}
+	mayStay := !r.drain && !d.world.Node(own).Cordoned
+	var nodes []model.NodeID
+	var targets []pullfirst.Target
+	if mayStay && qualifies(own) && !isBlocked(own) {
+		target := pullfirst.Target{Own: true, Siblings: d.world.SiblingsOnNode(id), Has: !lacksImages(own)}
+		if move.Stays(target) {
+			return own
+		}
+		nodes = append(nodes, own)
+		targets = append(targets, target)
 	}
 	promised, planned := d.promises(r)
 	all, rules := d.world.Targets(id)
 	drained := d.world.Node(d.world.Pod(id).Node)
-	var nodes []model.NodeID
-	var targets []pullfirst.Target
 	for _, t := range all {
 		node := d.world.Node(t.Node)
 		if node.Room <= promised[t.Node] || rules.OncePerNode && planned[t.Node] > 0 || mayStay && isBlocked(t.Node) || !qualifies(t.Node) {
 			continue
 		}
-		lacks := slices.ContainsFunc(r.images, func(image model.ImageID) bool { return !d.world.Holds(t.Node, image) })
 		nodes = append(nodes, t.Node)
 		targets = append(targets, pullfirst.Target{
-			Has:      !lacks || planned[t.Node] > 0 || r.aheadPullOn(t.Node) != nil,
+			Has:      !lacksImages(t.Node) || planned[t.Node] > 0 || r.aheadPullOn(t.Node) != nil,
 			Siblings: t.Siblings + planned[t.Node],
 			Newer:    pullfirst.Succeeds(createdAt(node), createdAt(drained)),
 			Room:     node.Room - promised[t.Node],

@@ -243,7 +243,7 @@ func (l *workloads) group(w *workload, revision int32, lane engine.Lane) int {
 	g.announced = engine.Group{
 		ID: core.GroupID(fmt.Sprintf("%s/%d%s", w.name, revision, lane)), Namespace: w.spec.Namespace, Workload: w.name,
 		Revision: strconv.Itoa(int(revision)), Class: w.class, Priority: w.spec.Priority, Lane: lane,
-		Whole: w.spec.Kind == scenario.Rollout && lane != engine.LaneRepair, Pool: w.pool.id,
+		Whole: w.spec.Kind == scenario.Rollout && lane != engine.LaneRepair, Pool: w.pool.id, Stateful: isStateful(w.spec),
 	}
 	kind := v1alpha1.PlaceablePods
 	if w.spec.Kind == scenario.DaemonSet {
@@ -267,6 +267,11 @@ func (l *workloads) group(w *workload, revision int32, lane engine.Lane) int {
 	l.groupsByID[g.announced.ID] = g
 	w.groups = append(w.groups, len(l.groups)-1)
 	return len(l.groups) - 1
+}
+
+// isStateful is [engine.Group.Stateful].
+func isStateful(w *scenario.Workload) bool {
+	return w.Kind == scenario.StatefulSet || (w.PersistentStorage && !w.IsBatch())
 }
 
 // separationsOf returns the required rules of a workload, and what they call its pods. Each counts the pods of all revisions, as

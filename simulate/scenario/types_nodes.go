@@ -240,6 +240,9 @@ type Workload struct {
 	// LocalStorage gives the pods an emptyDir volume. Pace does not evict such a pod once one of its containers has run, unless
 	// the policy sets placement.evictWithEmptyDir.
 	LocalStorage bool `json:"localStorage,omitempty"`
+	// PersistentStorage gives the pods a volume claim or a writable hostPath volume. As with a StatefulSet, Pace then does not put two
+	// of them on one node, unless they belong to a Job.
+	PersistentStorage bool `json:"persistentStorage,omitempty"`
 	// DoNotDisrupt gives the pods an annotation that forbids eviction, such as karpenter.sh/do-not-disrupt. Pace does not
 	// evict such a pod once a container has run.
 	DoNotDisrupt bool `json:"doNotDisrupt,omitempty"`

@@ -153,12 +153,17 @@ func (t *Tracker) markPulledPods(now time.Time, key heldKey, pods []outdatedPod,
 	for _, change := range out.Marks {
 		settled[inspect.PodID(change.Pod)] = true
 	}
+	onNode := map[core.NodeID]int{}
+	for _, p := range t.runningPods(key.Owner) {
+		onNode[p.Announced().Node]++
+	}
 	for _, p := range pods {
 		id := p.move.kept.ID()
 		mark := v1alpha1.DeletionMark{Revision: rollout.revision, Since: now.UTC().Truncate(time.Second), State: v1alpha1.DeletionPulled}
 		// Where a spread constraint lets the replacement go depends on the pods that are replaced before it.
 		spreads := slices.ContainsFunc(inspect.SeparatedPodsOf(p.move.next).Rules, inspect.PodRule.IsSpread)
-		if !spreads && !(a.findsOtherNode && t.blocksOwnNode(p.move)) {
+		mayLeaveSibling := onNode[p.node()] > 1 && workload.IsStateful(key.Owner, p.object) && !p.move.mayNeedOwnNode()
+		if !spreads && !mayLeaveSibling && !(a.findsOtherNode && t.blocksOwnNode(p.move)) {
 			mark.Pulls = inspect.Digest(a.replacement.pulls)
 			a.passing[id] = newPreparedNode(p.move.kept, target{node: p.node(), requests: p.move.requestsOn(p.node())})
 		}

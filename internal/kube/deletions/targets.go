@@ -119,7 +119,10 @@ func (t *Tracker) chooseNode(m move, risk pullfirst.Risk, replacement *trackedRe
 		return described, described.Own || described.Has || !estimate.IsBarred(n.Object(), t.cluster.SpareOn(id))
 	}
 	spreads := slices.ContainsFunc(separated.Rules, inspect.PodRule.SpreadsOverNodes)
-	rule := pullfirst.Move{Risk: risk, Siblings: total, Spreads: spreads, Relocates: m.relocates()}
+	rule := pullfirst.Move{
+		Risk: risk, Siblings: total, Spreads: spreads, Relocates: m.relocates(),
+		Stateful: workload.IsStateful(m.kept.Owner(), m.kept.Object()), Tied: m.mayNeedOwnNode(), NeedsImages: m.needsWarm,
+	}
 	if len(m.failedOn) > 0 {
 		rule.Risk = pullfirst.NodeFails
 	}

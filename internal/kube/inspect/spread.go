@@ -114,6 +114,13 @@ func UsesHostPort(p corev1.ContainerPort) bool { return p.HostPort != 0 }
 // so each one counts.
 func LimitsNodes(v corev1.Volume) bool { return v.PersistentVolumeClaim != nil || v.Ephemeral != nil }
 
+// HasPersistentStorage reports whether a pod has a volume claim, or may write to a directory of its node.
+func HasPersistentStorage(p *corev1.Pod) bool {
+	return slices.ContainsFunc(p.Spec.Volumes, func(v corev1.Volume) bool {
+		return LimitsNodes(v) || (v.HostPath != nil && !isOnlyRead(p, v.Name))
+	})
+}
+
 // FillsRoom reports whether a pod uses any room that there is. Others may find none although there
 // is some, and have an autoscaler add a node.
 func FillsRoom(p *corev1.Pod) bool {

@@ -63,7 +63,7 @@ func (r *Rules) Terms(t Template) Terms {
 	if terms.Follow != nil && inspect.WillBeProtected(policy.Settings(), pod) {
 		terms.Follow.Lasting = true
 	}
-	unsure := terms.Follow != nil && (terms.Follow.Unsure || terms.Follow.KeepsApart) // a price is an upper bound
+	unsure := terms.Follow != nil && (terms.Follow.Unsure || terms.Follow.KeepsApart || workload.IsStateful(t.Owner, pod)) // a price is an upper bound
 	if unsure || inspect.ForbidsPacking(pod.Annotations) || (t.Deployment != nil && inspect.ForbidsPacking(t.Deployment.Annotations)) {
 		terms.Follow = nil
 	}

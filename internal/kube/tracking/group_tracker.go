@@ -137,6 +137,7 @@ func (t *groupTracker) groupOf(p *trackedPod, spec *corev1.PodSpec) (g, identity
 	identity = g
 	identity.Mode = "" // pods keep their group when a policy goes from Shadow to Enforce
 	g.Owner.Ordered = workload.Is[workload.Ordered](p.owner().Kind) && p.pullsFor == nil
+	g.Stateful = !g.Pinned && workload.IsStateful(p.owner(), p.object())
 	g.LaterImages = inspect.LaterImages(spec)
 	g.Login = inspect.LoginOf(p.object())
 	g.Images, identity.Images = t.accounts.imageUses(spec, ns.labels)

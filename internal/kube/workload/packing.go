@@ -12,10 +12,20 @@ import (
 // FollowOf returns how a pod with these rules goes to nodes that have its image, as its policy wishes. nil: it does not.
 func FollowOf(rules intake.Spread, wished *engine.Follow, p *corev1.Pod) *engine.Follow {
 	kind := KindOf(OwnerOf(p).Kind)
-	ofOperator := kind.Hold == NeverHeld && !inspect.RunsToCompletion(p) && !IsOfCI(metav1.GetControllerOf(p))
-	follow := rules.Follow(wished, kind.Name == DeploymentKind, kind.Serves || ofOperator)
-	if follow != nil && ofOperator {
+	follow := rules.Follow(wished, kind.Name == DeploymentKind, kind.Serves || isOfOperator(kind, p))
+	if follow != nil && isOfOperator(kind, p) {
 		follow.Spare = false
 	}
 	return follow
+}
+
+// IsStateful reports whether a pod of a workload may hold data or a quorum. Pace cannot know what an operator runs, so its pods count too.
+func IsStateful(owner Owner, p *corev1.Pod) bool {
+	kind := KindOf(owner.Kind)
+	return Is[Ordered](owner.Kind) || isOfOperator(kind, p) || (kind.Serves && inspect.HasPersistentStorage(p))
+}
+
+// isOfOperator reports whether a pod runs for good, and belongs to a kind that Pace does not know.
+func isOfOperator(kind Kind, p *corev1.Pod) bool {
+	return kind.Hold == NeverHeld && !inspect.RunsToCompletion(p) && !IsOfCI(metav1.GetControllerOf(p))
 }

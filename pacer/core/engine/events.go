@@ -336,6 +336,8 @@ type Group struct {
 	Pool   core.PoolID `json:"pool"`
 	Room   *Room       `json:"room,omitempty"` // nil: not known, taken as enough
 	Size   Size        `json:"size,omitzero"`  // what one of its pods requests
+	// Stateful says that its pods may hold data or a quorum, so that the loss of one node must not take two of them.
+	Stateful bool `json:"stateful,omitempty"`
 	// Priority is that of its pods in the scheduler.
 	Priority int32 `json:"priority,omitempty"`
 	// Separations are the rules of its pods about other pods.

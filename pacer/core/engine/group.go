@@ -33,6 +33,9 @@ func (g *group) use(image core.Image) *ImageUse {
 	return nil
 }
 
+// keepsApart reports whether the pods of the group are sent to no node that has a pod of their workload, of any revision.
+func (g *group) keepsApart() bool { return g.Stateful || (g.Follow != nil && g.Follow.KeepsApart) }
+
 // isPaced reports whether a budget paces an image of the group.
 func (g *group) isPaced() bool { return g.firstAccount() != "" }
 
@@ -255,6 +258,29 @@ func (r *revision) podsOn(n *node) int {
 		}
 		if g.occupiedNodes().Has(n.index) {
 			pods += int(g.podCounts.perNode[n.index])
+		}
+	}
+	return pods
+}
+
+// siblingsOn returns how many pods of the workload stay on a node or are on their way there. Unlike [revision.podsOn], it leaves out
+// the pods that are being deleted, and those that only pull.
+func (w *workload) siblingsOn(n *node) (pods int) {
+	for _, r := range w.revisions {
+		for _, g := range r.groups {
+			if g.Pinned {
+				continue
+			}
+			pods += g.inbound[n]
+			if !g.occupiedNodes().Has(n.index) {
+				continue
+			}
+			pods += int(g.podCounts.perNode[n.index])
+			for _, p := range g.terminating {
+				if p.node.Get() == n {
+					pods--
+				}
+			}
 		}
 	}
 	return pods

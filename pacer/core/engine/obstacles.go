@@ -175,16 +175,14 @@ func (x evictionRules) obstacleToUnpacking(g *group) Obstacle {
 
 // packingOf describes a group that can be placed.
 func (x evictionRules) packingOf(g *group) placement.Packing {
-	servesElsewhere := x.cluster.servesElsewhere(g.revision)
 	return placement.Packing{
 		Pods:         g.revision.size(),
 		MinNodes:     g.Follow.MinNodes,
-		Forbidden:    g.Owner.NeverPack,
+		Forbidden:    g.Stateful || g.Owner.NeverPack,
 		Transient:    g.Follow.Transient,
 		PrefersApart: g.Follow.PrefersApart,
-		RollsOut:     g.Lane == LaneNormal && !g.Follow.Transient && servesElsewhere,
+		RollsOut:     g.Lane == LaneNormal && !g.Follow.Transient && x.cluster.servesElsewhere(g.revision),
 		Lasting:      x.obstacleToUnpacking(g) != "",
-		BlocksOthers: g.Owner.Ordered && !servesElsewhere,
 	}
 }
 

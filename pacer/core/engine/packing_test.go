@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"maps"
 	"slices"
 	"testing"
 	"time"
@@ -8,23 +9,71 @@ import (
 	"github.com/pullpace/pace/pacer/core"
 )
 
-// Four pods that cannot be spread again run on n0. A fifth replaces a lost one, and the next pull is an hour away.
-func TestOnlyAPodThatOthersWaitForJoinsAllItsSiblingsForGood(t *testing.T) {
+// One pod runs on n0, the only node with the image, and the next pull is an hour away.
+func TestAStatefulPodJoinsNoSibling(t *testing.T) {
 	t.Parallel()
-	for ordered, want := range map[bool]bool{false: false, true: true} {
+	for name, g := range map[string]Group{
+		"a scale-up":                    {Follow: &Follow{MinNodes: 3, Nominate: true}},
+		"a repair":                      {Follow: &Follow{MinNodes: 3, Nominate: true}, Lane: LaneRepair},
+		"a rollback":                    {Follow: &Follow{MinNodes: 3, Nominate: true}, Lane: LaneRollback},
+		"a rollout":                     {Follow: &Follow{MinNodes: 3, Nominate: true}, Revision: "2"},
+		"one node is enough":            {Follow: &Follow{MinNodes: 1, Nominate: true}},
+		"a repair that only prefers n0": {Lane: LaneRepair},
+	} {
 		m := followed(100, 0, 3, 9)
 		m.haveWeb("n0")
-		m.groupAs(Group{
-			ID: "web", Workload: "web", Class: core.ClassRollout, Lane: LaneRepair,
-			Follow: &Follow{MinNodes: 3, Lasting: true}, Owner: Owner{Ordered: ordered},
-		}, 0)
-		for range 4 {
-			m.leap(m.create("web"), "n0")
+		g.ID = "web"
+		g.Workload = "StatefulSet/shop/db"
+		g.Class = core.ClassRollout
+		g.Stateful = true
+		m.groupAs(g, 1)
+		m.groupAs(Group{ID: "running", Workload: g.Workload, Stateful: true}, 0)
+		m.leap(m.create("running"), "n0")
+		m.now = m.now.Add(readingWithin)
+		for _, r := range m.decide().Releases {
+			if r.Node == "n0" || slices.Contains(r.Nodes, "n0") {
+				t.Errorf("%s: a pod is sent to its sibling: %+v", name, r)
+			}
 		}
-		m.create("web")
-		pods, _ := sentTo(m.decide(), "web")
-		if joins := pods["n0"] == 1; joins != want {
-			t.Errorf("ordered: %t: the pod goes to %v; want it on n0: %t", ordered, pods, want)
+	}
+}
+
+// Three nodes have the image and no pod. If the scheduler rejected two choices, a common second choice would get both pods.
+func TestStatefulPodsHaveNoSecondChoice(t *testing.T) {
+	t.Parallel()
+	m := followed(100, 0, 6, 9)
+	m.haveWeb("n0", "n1", "n2")
+	m.groupAs(Group{ID: "web", Workload: "web", Class: core.ClassRollout, Stateful: true, Follow: &Follow{MinNodes: 3, Nominate: true}}, 4)
+	d := m.decide()
+	if pods, _ := sentTo(d, "web"); !maps.Equal(pods, map[core.NodeID]int{"n0": 1, "n1": 1, "n2": 1}) {
+		t.Errorf("the pods go to %v, want one to each node with the image", pods)
+	}
+	for _, r := range d.Releases {
+		if !slices.Equal(r.Nodes, []core.NodeID{r.Node}) {
+			t.Errorf("the pod for %s prefers %v", r.Node, r.Nodes)
+		}
+	}
+}
+
+func TestAStatefulReplacementReturnsToItsNodeUnlessASiblingRunsThere(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		siblingsOn []core.NodeID
+		want       core.NodeID
+	}{
+		"its sibling runs elsewhere": {siblingsOn: []core.NodeID{"n1"}, want: "n0"},
+		"its sibling runs there":     {siblingsOn: []core.NodeID{"n0"}, want: ""},
+		"each node has a sibling":    {siblingsOn: []core.NodeID{"n0", "n1"}, want: "n0"},
+	} {
+		m := followed(100, 0, 2, 9)
+		m.haveWeb("n0")
+		m.groupAs(Group{ID: "web", Workload: "web", Class: core.ClassRollout, Stateful: true}, 0)
+		for _, node := range tc.siblingsOn {
+			m.leap(m.create("web"), node)
+		}
+		m.observe(Event{Pod: &Pod{ID: "next", Group: "web", Phase: PodGated, Created: m.now, Prepared: "n0"}})
+		if pods, _ := sentTo(m.decide(), "web"); !maps.Equal(pods, map[core.NodeID]int{tc.want: 1}) {
+			t.Errorf("%s: the replacement goes to %v, want %q", name, pods, tc.want)
 		}
 	}
 }

@@ -267,14 +267,14 @@ func (p *placer) preferWarm() {
 			r := &p.turn.decision.Releases[i]
 			switch {
 			case len(r.Nodes) > 0, c.group.Pinned:
-			case r.Node != "" && c.targets == nil: // see placeSuccessors
+			case r.Node != "" && (c.targets == nil || c.group.keepsApart()): // pods that keep apart must not share a second choice
 				r.Nodes = []core.NodeID{r.Node}
 			case r.Node != "":
 				r.Nodes = c.targets.preferredNodes()
 			case c.gainIfSpread > 0 && (c.group.Whole || !p.turn.cluster.canPlace(c.group)):
 				// Other pods get such nodes from a plan, or not at all. Releases in quick succession may prefer the same node, and
 				// would be packed without paying the price.
-				if warm := p.unusedWarmNodes(c.group); len(warm) >= r.Count {
+				if warm := p.unusedWarmNodes(c.group); len(warm) >= r.Count && (r.Count == 1 || !c.group.Stateful) {
 					r.Nodes = warm
 				}
 			}
@@ -282,13 +282,13 @@ func (p *placer) preferWarm() {
 	}
 }
 
-// unusedWarmNodes lists nodes that have all images of a group and no pod of it.
+// unusedWarmNodes lists nodes that have all images of a group and no pod of its revision.
 func (p *placer) unusedWarmNodes(g *group) []core.NodeID {
 	var out []core.NodeID
 	s := &p.turn.snapshot
 	warm := s.nodesWithImages(nil, g, false)
 	for n := range s.cluster.nodes.eachOf(warm, warm.Without(s.cluster.foreignCopies(g)), g.occupiedNodes()) {
-		if s.usable(n) && !s.leaves(n) && len(out) < maxPreferred && s.withinRules(g, n, 0, 1) > 0 {
+		if s.usable(n) && !s.leaves(n) && g.revision.podsOn(n) == 0 && len(out) < maxPreferred && s.withinRules(g, n, 0, 1) > 0 {
 			out = append(out, n.ID)
 		}
 	}

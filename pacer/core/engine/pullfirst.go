@@ -37,24 +37,42 @@ func (t *turn) releasePrepared(c *candidate) {
 	if g.prepared == 0 {
 		return
 	}
+	sent := map[*node]int{}
 	for _, p := range g.held.matching(func(p *pod) bool { return p.prepared != nil && !p.foreignGate && !p.goNow }) {
 		n := t.cluster.nodes.find(p.prepared.ID)
 		if n == nil || t.releasable(c) <= 0 {
 			continue
 		}
-		reason := core.Warm
+		r := Release{Group: g.ID, Count: 1, Reason: core.Warm, Pods: []core.PodID{p.id}, Unpacked: true}
 		if missingOn(n, t.cluster.uses(g)) { // there was no pre-pull, and its quota is reserved instead
-			reason = core.Budget
+			r.Reason = core.Budget
 		}
-		t.snapshot.send(g, n)
-		t.addRelease(c, Release{
-			Group: g.ID, Count: 1, Reason: reason, Pods: []core.PodID{p.id},
-			Node: n.ID, Nodes: []core.NodeID{n.ID}, Only: true, Unpacked: true,
-		})
+		// A volume may tie the pod to the node of its sibling, which only the scheduler knows.
+		if !g.Stateful || !t.hasNodeWithFewer(g, g.revision.owner.siblingsOn(n)+sent[n], sent) {
+			r.Node = n.ID
+			r.Nodes = []core.NodeID{n.ID}
+			r.Only = true
+			t.snapshot.send(g, n)
+			sent[n]++
+			c.placed++
+		}
+		t.addRelease(c, r)
 		c.granted++
-		c.placed++
 		c.stillHeld--
 	}
+}
+
+// hasNodeWithFewer reports whether a node with capacity has fewer pods of a group's workload. sent are those that this turn has added.
+func (t *turn) hasNodeWithFewer(g *group, pods int, sent map[*node]int) bool {
+	if pods == 0 {
+		return false
+	}
+	for n := range t.cluster.nodes.each(t.cluster.nodesWithRoom(g.Pool, g.Size).all) {
+		if t.snapshot.usable(n) && t.snapshot.takes(n, g.Size) > 0 && g.revision.owner.siblingsOn(n)+sent[n] < pods {
+			return true
+		}
+	}
+	return false
 }
 
 // prePullPods counts the pods that pull for held deletions now. A stand-in that got no pod only keeps a unit for the replacement.

@@ -426,9 +426,8 @@ func (s *snapshot) roomOn(g *group, n *node, pods int) int {
 
 // withinRules returns how much of some room on such a node the rules of all pods let those of a group use.
 func (s *snapshot) withinRules(g *group, n *node, pods, room int) int {
-	runsThere := func(r *revision) bool { return r.podsOn(n) > 0 }
-	if g.Follow != nil && g.Follow.KeepsApart && slices.ContainsFunc(g.revision.owner.revisions, runsThere) {
-		return 0
+	if g.keepsApart() {
+		room = min(room, 1-max(pods, g.revision.owner.siblingsOn(n)))
 	}
 	if g.Follow != nil && g.Follow.PerNode > 0 {
 		room = min(room, g.Follow.PerNode-pods)

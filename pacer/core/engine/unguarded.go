@@ -53,7 +53,7 @@ func WhyUnguarded(g *Group, growth *Growth) UnguardedReason {
 		return scaleup.NotPlaced
 	case g.Follow.Unsure:
 		return scaleup.Unpredictable
-	case g.Follow.PerNode == 1, g.Owner.NeverPack:
+	case g.Follow.PerNode == 1, g.Stateful, g.Owner.NeverPack:
 		return scaleup.OnePodPerNode
 	case !g.Follow.NewNodes:
 		return scaleup.TurnedOff

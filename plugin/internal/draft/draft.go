@@ -149,6 +149,7 @@ type Workload struct {
 	Cold                      bool                         `draft:"cold,omitzero"`
 	Startup                   *Constant                    `draft:"startup,omitzero"`
 	LocalStorage              bool                         `draft:"localStorage,omitzero"`
+	PersistentStorage         bool                         `draft:"persistentStorage,omitzero"`
 	DoNotDisrupt              bool                         `draft:"doNotDisrupt,omitzero"`
 	NeverPack                 bool                         `draft:"neverPack,omitzero"`
 	PodDisruptionBudget       DisruptionBudget             `draft:"podDisruptionBudget,omitzero"`

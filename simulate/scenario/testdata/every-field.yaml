@@ -61,6 +61,7 @@ spec:
     localStorage: true
     doNotDisrupt: true
     neverPack: true
+    persistentStorage: true
     terminationGracePeriod: 30s
     podDisruptionBudget: {minAvailable: 1}
     strategy: {type: RollingUpdate, maxSurge: 25%, maxUnavailable: 1}

@@ -31,14 +31,11 @@ const FewestNodes = 2
 type Packing struct {
 	Pods         int  // how many its revision will have
 	MinNodes     int  // as its policy asks
-	Forbidden    bool // its owner has opted out
+	Forbidden    bool // the pods may hold data, or their owner has opted out
 	Transient    bool // the pods run to completion
 	PrefersApart bool // their own rules prefer different nodes or zones
 	RollsOut     bool // pods of another revision still serve
 	Lasting      bool // Pace cannot evict the pods to spread them again
-	// BlocksOthers says that other pods of the workload may be missing for as long as one waits. Then even lasting packing on one
-	// node is better than a long wait.
-	BlocksOthers bool
 }
 
 // Price returns the shortest wait for which that many of the pods may share a node.
@@ -50,7 +47,7 @@ func (p Packing) Price(together int) time.Duration {
 		return NeverWorthIt
 	case p.Transient:
 		return PriceOfTransient
-	case (p.RollsOut || (p.Lasting && !p.BlocksOthers)) && together >= p.Pods && p.MinNodes >= FewestNodes:
+	case (p.RollsOut || p.Lasting) && together >= p.Pods && p.MinNodes >= FewestNodes:
 		return NeverWorthIt
 	}
 	price := PriceOfMissingPod

@@ -21,7 +21,6 @@ func TestThePriceOfPacking(t *testing.T) {
 		"a Job":                          {Packing{Pods: 9, Transient: true, Lasting: true}, 9, 2 * time.Second},
 		"all pods of a rollout":          {Packing{Pods: 2, RollsOut: true}, 2, NeverWorthIt},
 		"all pods for good":              {Packing{Pods: 3, Lasting: true}, 3, NeverWorthIt},
-		"all pods of a StatefulSet":      {Packing{Pods: 3, Lasting: true, BlocksOthers: true}, 3, 20 * time.Minute},
 		"a sound spread":                 {Packing{Pods: 200, Lasting: true}, 14, 15 * time.Second},
 		"one more, for good":             {Packing{Pods: 200, Lasting: true}, 15, 10 * time.Minute},
 		"one more, in a rollout":         {Packing{Pods: 200, RollsOut: true}, 15, time.Minute},
