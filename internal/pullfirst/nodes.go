@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"time"
+
+	"github.com/pullpace/pace/pacer/core/engine"
 )
 
 // Target is a node that could take the replacement of a pod, by the rules that the scheduler enforces.
@@ -39,6 +41,8 @@ type Move struct {
 	Spreads bool
 	// Relocates says that the release changes where the pods prefer to run.
 	Relocates bool
+	// Drain says that the pod is evicted. Otherwise its rollout replaces it.
+	Drain bool
 	// Stateful says that the pods may hold data or a quorum.
 	Stateful bool
 	// Tied says that a volume or a device may tie the replacement to the old pod's node.
@@ -50,14 +54,16 @@ type Move struct {
 // Stays reports whether a target is chosen whatever the others are, so that a caller need not list those. On the old pod's node,
 // the volumes and the spread of the workload stay as they are. A stateful pod leaves a sibling if it can.
 func (m Move) Stays(t Target) bool {
-	return t.Own && !t.Blocked && !m.Relocates && (m.Tied || !m.packs(t))
+	return t.Own && !t.Blocked && !m.Relocates && (!m.Stateful || m.Tied || t.Siblings == 0)
 }
 
 // packs reports whether the replacement may not go to a target for the sake of its images.
-func (m Move) packs(t Target) bool { return m.Stateful && t.Siblings > 0 }
+func (m Move) packs(t Target) bool {
+	return t.Siblings >= engine.Packing{Pods: m.Siblings + 1, Forbidden: m.Stateful, RollsOut: !m.Drain}.MostPerNode()
+}
 
 // Choose returns the index of the best target, or -1 if there is none. If the pod moves while pulls are at risk, a node that has the
-// images comes first, unless it would then run the whole workload. Otherwise the pods are spread as the scheduler would spread them.
+// images comes first, as far as the workload may be packed. Otherwise the pods are spread as the scheduler would spread them.
 //
 // Example: a service has one pod on each of the nodes a and b, and the quota is spent. The pod of a waits for a pull on a third
 // node. On b it could start now, but the drain of b would then take both pods at once.

@@ -134,7 +134,8 @@ func (r *releaser) choose(d engine.Decision, excess []tracking.NodeRelease) []*s
 			break
 		}
 		letting := r.destination(release)
-		for _, pod := range podsOf(release) {
+		for i, pod := range podsOf(release) {
+			letting.DeletionCost = release.DeletionCost(i)
 			add(inspect.PodID(pod), start{object: pod, release: release, letting: letting, together: together[groupReason{release.Group, release.Reason}]})
 		}
 	}

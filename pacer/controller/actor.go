@@ -43,11 +43,7 @@ func (a *actor) startEvictions(d engine.Decision) {
 	}
 	for _, eviction := range a.evictions {
 		if pod := t.objects.tracker.PodObject(eviction.Pod); pod != nil {
-			t.evictor.start(a.ctx, t.clock.Now(), pod, eviction)
+			t.evictor.start(a.ctx, pod, eviction)
 		}
 	}
-}
-
-func (a *actor) PrePull(copies engine.Copies) {
-	createCopies(a.ctx, a.turn.releaser.writer.client, copies)
 }

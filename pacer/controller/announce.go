@@ -56,7 +56,7 @@ func (a *announcer) announce(ctx context.Context, s *start) {
 	a.say(s.object, corev1.EventTypeNormal, reason, wording.Event(text+a.orderedBy(ctx, s.object, reason)))
 }
 
-// reasonPackedUntilRollout is the reason of the Event that says that Pace will not spread a workload again.
+// reasonPackedUntilRollout is the reason of the Event that says that Pace has packed a workload beyond a sound spread.
 const reasonPackedUntilRollout core.Reason = "PackedUntilRollout"
 
 // warnAgainAfter is how long one warning stands for all pods of a group. The API server keeps an Event that long.
@@ -81,7 +81,7 @@ func (a *announcer) workloadOf(ctx context.Context, pod *corev1.Pod) client.Obje
 // warnOfLastingPacking tells the owner of a workload that its pods share a node, and stay there.
 func (a *announcer) warnOfLastingPacking(ctx context.Context, now time.Time, s *start) {
 	pod, isPod := s.object.(*corev1.Pod)
-	if !isPod || !s.release.Lasting {
+	if !isPod || !s.release.Concentrates {
 		return
 	}
 	maps.DeleteFunc(a.warnedAt, func(_ core.GroupID, at time.Time) bool { return now.Sub(at) >= warnAgainAfter })
@@ -90,7 +90,7 @@ func (a *announcer) warnOfLastingPacking(ctx context.Context, now time.Time, s *
 	}
 	a.warnedAt[s.release.Group] = now
 	a.say(a.workloadOf(ctx, pod), corev1.EventTypeWarning, reasonPackedUntilRollout, wording.Event(fmt.Sprintf(
-		"Several pods share node %s to avoid a long wait for the registry. Pace cannot evict them, so they stay there until the next rollout. To forbid this, set the annotation %s: %s in the pod template",
+		"Several pods share node %s to avoid a long wait for the registry. They stay there until the next rollout. To forbid this, set the annotation %s: %s in the pod template",
 		s.release.Node, v1alpha1.AnnotationPack, v1alpha1.AnnotationPackNever)))
 }
 

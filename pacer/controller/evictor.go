@@ -17,7 +17,6 @@ import (
 	"github.com/pullpace/pace/internal/kube/tracking"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
-	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/metrics"
 	"github.com/pullpace/pace/pacer/wording"
 )
@@ -41,9 +40,6 @@ func evictionNote(e engine.Eviction) string {
 	case engine.EvictSuperseded:
 		return "Pace evicts this pod, because it cannot pull the image of a revision that its StatefulSet has left. " +
 			"Its replacement has the current template."
-	case engine.EvictToRebalance:
-		return fmt.Sprintf("Pace restarts this pod to rebalance its workload, which was concentrated on few nodes to save pulls. "+
-			"A new pod starts on %s, which has the image. To turn this off, set placement.rebalance: false in the PacePolicy.", e.Node)
 	}
 	return "The nodes that have this pod's image lack capacity. Pace evicts the pod, and its replacement may run on any node."
 }
@@ -72,7 +68,7 @@ func newEvictor(c client.Client, events recorder.EventRecorder, metrics *metrics
 }
 
 // start begins an eviction and returns at once.
-func (e *evictor) start(ctx context.Context, now time.Time, pod *corev1.Pod, eviction engine.Eviction) {
+func (e *evictor) start(ctx context.Context, pod *corev1.Pod, eviction engine.Eviction) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if e.inFlight[eviction.Pod] || len(e.inFlight) >= maxEvictionsInFlight {
@@ -83,7 +79,7 @@ func (e *evictor) start(ctx context.Context, now time.Time, pod *corev1.Pod, evi
 	e.running.Go(func() {
 		ctx, cancel := context.WithTimeout(ctx, evictionTimeout)
 		defer cancel()
-		err := e.evict(ctx, now, pod, eviction, protection)
+		err := e.evict(ctx, pod, eviction, protection)
 		rejected := err != nil && !apierrors.IsNotFound(err) && !apierrors.IsConflict(err)
 		if rejected {
 			e.reportError(ctx, pod, eviction, err)
@@ -94,17 +90,9 @@ func (e *evictor) start(ctx context.Context, now time.Time, pod *corev1.Pod, evi
 
 // evict evicts a pod unless it is protected. The preconditions make sure that the pod is still as the engine judged it: it may
 // have started meanwhile, or got an annotation.
-func (e *evictor) evict(ctx context.Context, now time.Time, pod *corev1.Pod, eviction engine.Eviction, protection string) error {
+func (e *evictor) evict(ctx context.Context, pod *corev1.Pod, eviction engine.Eviction, protection string) error {
 	if protection != "" {
 		return fmt.Errorf("it is protected by %s", protection)
-	}
-	if eviction.Reason == engine.EvictToRebalance { // the mark tells admission to gate the successor
-		marked := pod.DeepCopy()
-		gate.MarkMoving(marked, now)
-		if err := patch(ctx, e.client, pod, marked); err != nil {
-			return err
-		}
-		pod = marked
 	}
 	name := metav1.ObjectMeta{Namespace: pod.Namespace, Name: pod.Name}
 	unchanged := metav1.Preconditions{UID: &pod.UID, ResourceVersion: &pod.ResourceVersion}

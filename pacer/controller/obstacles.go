@@ -8,9 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/core/engine"
-	"github.com/pullpace/pace/pacer/status"
 	"github.com/pullpace/pace/pacer/wording"
 )
 
@@ -34,7 +32,7 @@ type workloadObstacle struct {
 }
 
 // update looks at the waiting pods once in an idle turn, and records an Event for each new obstacle of a workload.
-func (o *obstacles) update(ctx context.Context, now time.Time, e *engine.Engine, crowded []engine.Crowded) {
+func (o *obstacles) update(ctx context.Context, now time.Time, e *engine.Engine) {
 	if now.Sub(o.checkedAt) < engine.TurnIdle {
 		return
 	}
@@ -43,17 +41,6 @@ func (o *obstacles) update(ctx context.Context, now time.Time, e *engine.Engine,
 	maps.DeleteFunc(o.toldAt, func(_ workloadObstacle, at time.Time) bool { return now.Sub(at) >= warnAgainAfter })
 	most := len(o.toldAt) + maxObstacleEvents
 	isDue := func(key workloadObstacle) bool { return o.toldAt[key].IsZero() && len(o.toldAt) < most }
-	for _, c := range crowded {
-		key := workloadObstacle{workload: c.Workload, obstacle: c.Obstacle}
-		// Every restart unsettles its workload for a while.
-		if c.Obstacle == "" || c.Obstacle == engine.ObstacleUnsettled || !isDue(key) {
-			continue
-		}
-		owner, _ := workload.ParseOwner(c.Workload)
-		if workload, _ := status.Find(ctx, o.announcer.client, o.announcer.tracker, owner); workload != nil {
-			o.tell(now, key, workload, wording.NotRebalanced(c.Obstacle, now, c.BlockedUntil, time.UTC))
-		}
-	}
 	for _, b := range o.blocked {
 		key := workloadObstacle{workload: b.Workload, obstacle: b.Obstacle}
 		if pod := o.announcer.tracker.PodObject(b.Pod); pod != nil && isDue(key) {
@@ -66,7 +53,7 @@ func (o *obstacles) update(ctx context.Context, now time.Time, e *engine.Engine,
 func (o *obstacles) tell(now time.Time, key workloadObstacle, workload client.Object, note string) {
 	o.toldAt[key] = now
 	eventType := corev1.EventTypeNormal
-	if key.obstacle == engine.ObstacleNoImprovement || key.obstacle == engine.ObstacleLimitReached {
+	if key.obstacle == engine.ObstacleLimitReached {
 		eventType = corev1.EventTypeWarning
 	}
 	// The recorder folds Events with the same reason and action into one, and keeps only the first note.

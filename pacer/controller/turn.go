@@ -229,14 +229,14 @@ func (t *Turn) take(ctx context.Context) (time.Time, error) {
 	}
 	t.objects.tracker.AccountsDecided(d.Accounts)
 	t.behind = released > 0 && len(d.Releases) > 0
-	t.concentration.update(d.Spread, t.engines.acting.Engine)
+	t.concentration.update(now, t.engines.acting.Engine)
 	acted.startEvictions(d)
 	d = t.engines.decideShadow(now, d, t.objects.policies)
 	t.prober.Ask(ctx, now, d.Probes, t.objects.budgetOf)
 	t.engines.observe(now, t.restorer.settle(ctx, now, t.objects.tracker, d)...)
 	t.deletions.settle(ctx, now, held)
 	t.disruption.settle(ctx, now, t.objects, d, t.engines.acting.Price)
-	t.obstacles.update(ctx, now, t.engines.acting.Engine, t.concentration.crowded)
+	t.obstacles.update(ctx, now, t.engines.acting.Engine)
 	if err := errors.Join(acted.err, t.report(ctx, now, d)); err != nil {
 		t.metrics.TurnErrors.Inc()
 		return now.Add(time.Second), err

@@ -2,6 +2,7 @@ package gate
 
 import (
 	"slices"
+	"strconv"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -42,17 +43,8 @@ func Anew(p *corev1.Pod) {
 	unmark(p)
 	delete(p.Annotations, v1alpha1.AnnotationRelease)
 	delete(p.Annotations, v1alpha1.AnnotationWave)
-	delete(p.Annotations, v1alpha1.AnnotationMoving)
 	delete(p.Annotations, v1alpha1.AnnotationDeletion)
 }
-
-// MarkMoving marks a pod that is evicted to spread its workload, or the one that replaces it.
-func MarkMoving(p *corev1.Pod, now time.Time) {
-	p.Annotations = put(p.Annotations, v1alpha1.AnnotationMoving, stamp(now))
-}
-
-// MovingSince returns when a pod got that mark; zero: it has none.
-func MovingSince(p *corev1.Pod) time.Time { return timeMark(p, v1alpha1.AnnotationMoving) }
 
 // Placed reports whether a release chose nodes for a pod.
 func Placed(p *corev1.Pod) bool { return releaseMark(p).Placed() }
@@ -76,6 +68,8 @@ type Letting struct {
 	Excluded []string
 	// Wave is the name of the pod's wave, or empty.
 	Wave string
+	// DeletionCost is for the annotation pod-deletion-cost. Zero is its default, and is not written.
+	DeletionCost int
 }
 
 // Release takes our gate off a pod, marks it as released and adds its nodes to the node affinity. It returns false if
@@ -88,6 +82,9 @@ func Release(p *corev1.Pod, l Letting) bool {
 	delete(p.Annotations, v1alpha1.AnnotationHoldReason)
 	l.Mark.Preferred = place(p, l)
 	p.Annotations = put(p.Annotations, v1alpha1.AnnotationRelease, l.Mark.String())
+	if _, hasCost := p.Annotations[corev1.PodDeletionCost]; l.DeletionCost != 0 && !hasCost {
+		p.Annotations[corev1.PodDeletionCost] = strconv.Itoa(l.DeletionCost)
+	}
 	if l.Wave != "" {
 		p.Annotations[v1alpha1.AnnotationWave] = l.Wave
 	}

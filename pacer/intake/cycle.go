@@ -10,8 +10,6 @@ type Actor interface {
 	Release(engine.Decision)
 	// Evict requests an eviction. If that fails, the actor observes [engine.NotEvicted] in a later cycle.
 	Evict(engine.Eviction)
-	// PrePull has images pulled to more nodes. It may be asked for the same copies again.
-	PrePull(engine.Copies)
 }
 
 // CarryOut is the acting half of a scheduling cycle. Releases come first, because pods wait for them. Each eviction is booked
@@ -21,8 +19,5 @@ func CarryOut(d engine.Decision, a Actor) {
 	for _, eviction := range d.Evictions {
 		a.Observe(engine.Event{Evicting: &eviction})
 		a.Evict(eviction)
-	}
-	for _, copies := range d.Copies {
-		a.PrePull(copies)
 	}
 }

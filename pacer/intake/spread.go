@@ -85,17 +85,9 @@ func (s Spread) Follow(wished *engine.Follow, deployed, serves bool) *engine.Fol
 	wished.Nominate = s.Nominable
 	wished.PrefersApart = s.PrefersApart
 	wished.Transient = !serves
-	wished.Lasting = wished.Lasting || !deployed
-	wished.Spare = wished.Spare && serves
-	wished.Rebalance = wished.Rebalance && deployed
+	wished.Unsure = s.Unpredictable
 	if s.OncePerNode || wished.KeepsApart {
 		wished.PerNode = 1
-	}
-	if s.Unpredictable { // a guess is worth a pull, and neither an eviction nor a node
-		wished.Unsure = true
-		wished.Lasting = true
-		wished.Spare = false
-		wished.Rebalance = false
 	}
 	return wished
 }

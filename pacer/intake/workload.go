@@ -38,12 +38,6 @@ func (w *Workload[T]) Current(r *Revision[T]) bool {
 	return !slices.ContainsFunc(w.Revisions, func(other *Revision[T]) bool { return other.Number > r.Number })
 }
 
-// IsSteady reports whether the workload can spare a pod for a moment: it wants several, all are available, and no rollout is under
-// way.
-func (w *Workload[T]) IsSteady(wanted, available int) bool {
-	return w.Settled && wanted >= 2 && available >= wanted
-}
-
 // GoesBack reports whether pods of a revision belong to a rollback, until that is complete. A rollback returns to what ran before.
 //
 // Kubernetes does not record whether the pods of a ReplicaSet ever ran, but the order of the revisions tells, even after a restart.

@@ -85,7 +85,7 @@ func New(r prometheus.Registerer) *Metrics {
 		gateAnswers:        counterVec("gate_answers_total", "Responses to the analysis steps of Rollouts.", "decision"),
 		ReleaseErrors:      counter("release_errors_total", "Requests to release a pod that could not be written to the API server."),
 		ReleaseRefused:     counter("release_refused_total", "Releases that the API server or a policy engine rejected. Alert on this metric."),
-		Evictions:          counterVec("evictions_total", "Pods that Pace evicted, by the reason of their Event. Only EvictedToRebalance restarts a running pod.", "reason"),
+		Evictions:          counterVec("evictions_total", "Pods that Pace evicted, by the reason of their Event. None of them had run.", "reason"),
 		EvictionErrors:     counter("eviction_errors_total", "Evictions that failed or that the API server rejected, for example because of a PodDisruptionBudget."),
 		TurnErrors:         counter("turn_errors_total", "Reconciles that did not complete."),
 		NodeHolds:          counter("node_holds_total", "New nodes that Pace tainted so that they wait for quota."),

@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"maps"
 	"math"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -114,14 +115,8 @@ func (p *Puller) look(ctx context.Context) error {
 // carryOut takes a PrePull one step further. It goes by what is in the cluster, so a new leader can go on.
 func (p *Puller) carryOut(ctx context.Context, prePull *v1alpha1.PrePull) error {
 	now := p.Clock.Now()
-	if prePull.IsUnfinishedCopy() {
-		enforced, err := p.isEnforced(ctx, prePull.Namespace)
-		if err != nil {
-			return err
-		}
-		if !enforced { // only Enforce mode makes copies, so they end with it
-			return client.IgnoreNotFound(p.Client.Delete(ctx, prePull, client.Preconditions{UID: &prePull.UID}))
-		}
+	if isSpareCopy(prePull) {
+		return client.IgnoreNotFound(p.Client.Delete(ctx, prePull, client.Preconditions{UID: &prePull.UID}))
 	}
 	if prePull.Spec.NewNodes {
 		return p.fillNewNodes(ctx, prePull, now)
@@ -163,15 +158,9 @@ func (p *Puller) carryOut(ctx context.Context, prePull *v1alpha1.PrePull) error 
 	return p.writeStatus(ctx, prePull, out)
 }
 
-// isEnforced reports whether a policy in Enforce mode applies in a namespace.
-func (p *Puller) isEnforced(ctx context.Context, name string) (bool, error) {
-	var namespace corev1.Namespace
-	var policies v1alpha1.PacePolicyList
-	if err := errors.Join(p.Client.Get(ctx, client.ObjectKey{Name: name}, &namespace), p.Client.List(ctx, &policies)); err != nil {
-		return false, fmt.Errorf("reading the mode of its namespace: %w", err)
-	}
-	rules, _ := ruleset.NewRules(nil, policies.Items) // an invalid policy enforces nothing
-	return len(rules.EnforcedBy(&namespace)) > 0, nil
+// isSpareCopy reports whether a stored PrePull is one that Pace made unasked. Nothing uses these, and they would spend quota.
+func isSpareCopy(p *v1alpha1.PrePull) bool {
+	return strings.HasPrefix(p.Name, "spare-") && p.Labels[v1alpha1.LabelManagedBy] == v1alpha1.ManagedByPace
 }
 
 // expire deletes the pods of a PrePull that is done, then the PrePull if it is to go.

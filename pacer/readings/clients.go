@@ -50,7 +50,7 @@ func (open Open) shape(ctx context.Context, image core.Image, budget *v1alpha1.P
 	if err != nil && !errors.Is(err, registry.ErrNoImage) {
 		log.FromContext(ctx).V(1).Info("image not checked", "image", image, "cause", err.Error())
 	}
-	shape := engine.ImageShape{Image: image, Manifests: answer.Manifests}
+	shape := engine.ImageShape{Image: image, Manifests: answer.Manifests, Public: err == nil && budget.Spec.Credentials == nil}
 	shape.Exempt = answer.NoLimit && reportsLimit(ctx, client, budget)
 	return shape, err
 }

@@ -60,9 +60,6 @@ func (w *Webhook) pod(ctx context.Context, req admission.Request) admission.Resp
 	switch {
 	case verdict.Hold:
 		gate.Hold(pod, now, verdict.MaxHold)
-		if mark := w.passes.movingMark(now, pod); !mark.IsZero() {
-			gate.MarkMoving(pod, mark)
-		}
 		w.explain(pod, ns)
 	case verdict.Lead:
 		gate.Hold(pod, now, verdict.MaxHold)

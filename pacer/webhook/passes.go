@@ -15,7 +15,6 @@ import (
 	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
-	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/intake"
 )
 
@@ -74,16 +73,6 @@ func (p *passes) count(object client.Object, change int) {
 	if inspect.PullFails(pod) {
 		p.siblings.CountFailing(owner, change)
 	}
-	if since := gate.MovingSince(pod); !since.IsZero() {
-		p.siblings.SeeMark(owner, since, pod.CreationTimestamp.Time)
-	}
-}
-
-// movingMark returns the mark for a new pod that replaces one that was evicted to spread its workload, and otherwise zero.
-func (p *passes) movingMark(now time.Time, pod *corev1.Pod) time.Time {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return p.siblings.MarkFor(now, ownerUID(pod))
 }
 
 // needsTurn reports whether a pod is to be sent to its image, or another pod of its controller fails to pull.

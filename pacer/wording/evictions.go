@@ -7,11 +7,6 @@ import (
 	"github.com/pullpace/pace/pacer/core/engine"
 )
 
-// NotRebalanced says why Pace leaves a workload concentrated. until may be zero.
-func NotRebalanced(o engine.Obstacle, now, until time.Time, zone *time.Location) string {
-	return "Pace does not restart pods to spread them" + because(o, now, until, zone)
-}
-
 // NotReplaced says why Pace leaves pods waiting whose replacements would start sooner. until may be zero.
 func NotReplaced(pods int, o engine.Obstacle, now, until time.Time, zone *time.Location) string {
 	return fmt.Sprintf("%s %s for the registry, and the kubelet keeps trying. Pace does not replace %s%s",
@@ -33,8 +28,6 @@ func obstacle(o engine.Obstacle) string {
 		return "the pods have a do-not-evict annotation or local storage, or were restored from a backup"
 	case engine.ObstacleHasRun:
 		return "a container has started, or may have"
-	case engine.ObstacleUnsettled:
-		return "the workload is rolling out, or a replica is not available yet"
 	case engine.ObstaclePaused:
 		return "the workload is paused with `kubectl pace pause`"
 	case engine.ObstacleNeverPack:
@@ -46,14 +39,9 @@ func obstacle(o engine.Obstacle) string {
 	case engine.ObstacleNoPermission:
 		return "Pace was installed without the permission to evict"
 	case engine.ObstacleRejected:
-		return "the API server rejected the last eviction, as it does if a PodDisruptionBudget allows none"
+		return "the API server rejected the last eviction"
 	case engine.ObstacleBackOff:
 		return "the last eviction did not help"
-	case engine.ObstacleNoImprovement:
-		return "two restarts in a row did not improve the spread. A scheduling rule, such as another pod's anti-affinity, " +
-			"may keep the pods off the other nodes. They stay where they are until the next rollout"
-	case engine.ObstacleImageLost:
-		return "the registry has deleted the image or denies access to it. Rebalancing resumes when a pull succeeds"
 	case engine.ObstacleLimitReached:
 		return "the workload has reached its hourly limit of evictions"
 	}

@@ -1,6 +1,7 @@
 package model
 
 import (
+	"math"
 	"slices"
 	"time"
 
@@ -207,6 +208,11 @@ func (w *World) release(pod PodID, to destination) time.Duration {
 		c.releases.take(w.now)
 	}
 	return c.write(w, func() { pod.ungate(w) })
+}
+
+// SetDeletionCost gives a pod the annotation pod-deletion-cost. It is part of the write that releases the pod.
+func (w *World) SetDeletionCost(pod PodID, cost int) {
+	w.pods[pod].deletionCost = int8(min(max(cost, math.MinInt8), math.MaxInt8))
 }
 
 // RequestNode marks a gated pod as unschedulable or takes the mark off, as one write, and returns when that is done.

@@ -25,8 +25,10 @@ type pod struct {
 	failures   uint16
 	flags      podFlags
 	phase      PodPhase
-	firstState int32 // in World.containerStates
-	step       int32 // the container that the kubelet works on
+	// deletionCost is its annotation pod-deletion-cost.
+	deletionCost int8
+	firstState   int32 // in World.containerStates
+	step         int32 // the container that the kubelet works on
 }
 
 type podFlags uint16

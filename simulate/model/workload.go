@@ -1,6 +1,7 @@
 package model
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/pullpace/pace/simulate/kernel"
@@ -230,32 +231,29 @@ func (s *set) trim(w *World, n int32) int32 {
 	return n
 }
 
-// nextToDelete returns up to n matching Ready pods of a set, the youngest first.
+// nextToDelete returns up to n matching Ready pods of a set, in the order in which they are deleted.
 //
-// A ReplicaSet first deletes the pods whose nodes have most pods of their Deployment. That decides which zones take the next new pod,
-// so it is modelled where the scheduler enforces a rule about zones. Source: getPodsRankedByRelatedPodsOnSameNode in Kubernetes.
+// A ReplicaSet ranks its pods once: first by their deletion cost, then by the pods of their workload on the same node, and then the
+// youngest first. Source: ActivePodsWithRanks in Kubernetes. Ranking looks at every pod. A rollout deletes all of them in the end, so
+// it is ranked only where the order decides which zones take the next new pod.
 func (s *set) nextToDelete(w *World, n int, match func(PodID) bool) []PodID {
 	if n == 0 {
 		return nil
 	}
 	l := s.workload
-	ranked := l.spec.Kind == scenario.Deployment && l.rules.isZonal()
-	byRank := make([][]PodID, 1)
-	for id := s.ready.last; id != None && len(byRank[0]) < n; id = w.pods[id].neighbours.before {
-		if !match(id) {
-			continue
+	scalesDown := s == l.current && (l.spec.Kind == scenario.Deployment || l.canary != nil)
+	ranked := scalesDown || (l.spec.Kind == scenario.Deployment && l.rules.isZonal())
+	var pods []PodID
+	for id := s.ready.last; id != None && (ranked || len(pods) < n); id = w.pods[id].neighbours.before {
+		if match(id) {
+			pods = append(pods, id)
 		}
-		rank := 0
-		if on := w.nodes[w.pods[id].node]; ranked {
-			rank = int(l.byGroup[on.group.id].pods(on.place))
-		}
-		for len(byRank) <= rank {
-			byRank = append(byRank, nil)
-		}
-		byRank[rank] = append(byRank[rank], id)
 	}
-	slices.Reverse(byRank)
-	pods := slices.Concat(byRank...)
+	if ranked {
+		slices.SortStableFunc(pods, func(a, b PodID) int {
+			return cmp.Or(cmp.Compare(w.pods[a].deletionCost, w.pods[b].deletionCost), cmp.Compare(w.SiblingsOnNode(b), w.SiblingsOnNode(a)))
+		})
+	}
 	return pods[:min(len(pods), n)]
 }
 

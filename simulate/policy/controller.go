@@ -27,7 +27,6 @@ type controller struct {
 	prePulls          *prePulls
 	steps             *steps
 	failures          *failures
-	rebalancer        *rebalancer
 	deletions         *deletions
 	deletionAdmission *deletionAdmission
 	drains            *drains
@@ -90,7 +89,6 @@ func newController(spec *scenario.Spec, p *scenario.Pace, index int) (*controlle
 		probes: probes, failing: map[replicaSet]map[model.PodID]bool{}}
 	c.drains = &drains{feed: f, workloads: c.workloads, deletions: c.deletions, admission: c.deletionAdmission, since: map[model.NodeID]time.Time{}}
 	c.failures = &failures{feed: f, registries: c.registries, pods: c.pods, errands: c.errands, admission: c.admission, deletions: c.deletions}
-	c.rebalancer = &rebalancer{feed: f, asked: map[engine.Copies]time.Duration{}}
 	return c, nil
 }
 
@@ -116,10 +114,6 @@ func (c *controller) Gate(id model.PodID) bool {
 		c.pods.states[id].released = max(1, c.world.Now())
 	default:
 		c.pods.hold(id)
-		if mark := c.admission.siblings.MarkFor(c.now(), g.owner()); !mark.IsZero() {
-			c.admission.siblings.SeeMark(g.owner(), mark, c.now())
-			c.pods.states[id].moved = true
-		}
 		if !w.Settled && g.lane == engine.LaneNormal {
 			c.workloads.keepOldPods(w)
 		}
@@ -237,7 +231,7 @@ func (c *controller) startShown(e model.Event) {
 }
 
 // Wants reports whether there is anything left to do when all pods are Ready.
-func (c *controller) Wants() bool { return c.prePulls.underway() || c.rebalancer.wants() }
+func (c *controller) Wants() bool { return c.prePulls.underway() }
 
 // Idle says why nothing was paced, or is empty.
 func (c *controller) Idle() string {
@@ -276,7 +270,7 @@ func (c *controller) Notes() (notes []string) {
 		note(true, "the simulation assumes a PullBudget with spec.egress for each egress IP of %s; without them, Pace uses the IP with the least remaining quota", group)
 	}
 	note(!c.enforce, "nothing was held, because the policy's mode is %s", c.policy.Mode)
-	note(!c.enforce && c.prePulls.read > 0, "the timeline's pre-pulls were left out, because the simulator writes nothing in %s mode; a real PrePull works in every mode", c.policy.Mode)
+	note(!c.enforce && len(c.prePulls.all) > 0, "the timeline's pre-pulls were left out, because the simulator writes nothing in %s mode; a real PrePull works in every mode", c.policy.Mode)
 	return notes
 }
 

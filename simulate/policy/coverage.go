@@ -11,7 +11,6 @@ import (
 // inEffect returns the policy of a scenario with the settings of a new installation for what it leaves out.
 func inEffect(p *scenario.Pace) *v1alpha1.PacePolicySpec {
 	policy := p.Policy
-	policy.Placement = cmp.Or(policy.Placement, v1alpha1.InstalledPlacement())
 	policy.PullFirst = cmp.Or(policy.PullFirst, v1alpha1.InstalledPullFirst())
 	return policy.InEffect()
 }

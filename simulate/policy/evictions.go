@@ -34,17 +34,12 @@ func (f *feed) keepsData(w *scenario.Workload) bool {
 	return w.LocalStorage && !f.policy.EvictsWithEmptyDir()
 }
 
-// evict evicts a pod. One that is rebalanced gets the moving mark first.
+// evict evicts a pod.
 func (c *controller) evict(eviction engine.Eviction) {
 	id := model.PodID(numberIn(string(eviction.Pod), podPrefix))
 	if id == model.None {
 		c.errands.evict(eviction.Pod)
 		return
-	}
-	if eviction.Reason == engine.EvictToRebalance {
-		c.admission.siblings.SeeMark(c.pods.group(id).owner(), c.now(), clock(c.world.Pod(id).Created))
-		c.pods.states[id].moved = true
-		c.pods.markChanged(id)
 	}
 	if slices.ContainsFunc(c.failures.shown[id], func(f engine.PullFailed) bool { return f.Class.RefusesImage() }) {
 		c.admission.siblings.SeeRefusedDeletion(c.pods.group(id).owner(), c.now())

@@ -41,7 +41,6 @@ type podState struct {
 	marked   bool // it asks for a node while it is gated
 	noRoom   bool // the scheduler found no node
 	placed   bool // we chose its node
-	moved    bool // it replaces a pod that moved away from others, or is to move itself
 
 	retrying bool // its status shows a failed pull, and no back-off yet
 
@@ -227,7 +226,7 @@ func (p *pods) observe(e model.Event) {
 		g := p.group(e.Pod)
 		r := g.workload.revision(g.revision)
 		r.Served = max(r.Served, p.world.Ready(g.workload.id, g.revision))
-		if !g.workload.Settled && p.workloads.isComplete(g.workload) || !g.announced.Owner.Settled && p.workloads.isSteady(g) {
+		if !g.workload.Settled && p.workloads.isComplete(g.workload) {
 			p.workloads.changed = append(p.workloads.changed, g.workload.id)
 		}
 		return
@@ -271,7 +270,7 @@ func (p *pods) tellState(id model.PodID) {
 		p.workloads.forgetEmpty(g)
 		return
 	}
-	out := engine.Pod{ID: p.name(id), Group: g.announced.ID, Created: clock(pod.Created), Placed: state.placed, Moved: state.moved}
+	out := engine.Pod{ID: p.name(id), Group: g.announced.ID, Created: clock(pod.Created), Placed: state.placed}
 	out.Terminating = pod.Terminating
 	p.describeWork(&out, id)
 	if state.released > 0 {

@@ -12,14 +12,13 @@ import (
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
-// prePulls brings images to nodes before pods need them: those that the scenario asks for, and spare copies.
+// prePulls brings images to nodes before pods need them, as the scenario asks.
 type prePulls struct {
 	*feed
 	nodes     *nodes
 	errands   *errands
 	workloads *workloads
 	all       []*prePull
-	read      int // how many of the scenario's are in all
 }
 
 // prePull is the images of a workload on their way to some nodes.
@@ -28,16 +27,14 @@ type prePull struct {
 	workload *workload // nil if another cluster has it, or the policy only watches
 	images   []model.ImageID
 	group    engine.Group
-	copies   bool           // nobody asked for them
 	chosen   bool           // nodes are
 	nodes    []model.NodeID // still to get the images, in this order
 }
 
 // start begins errands for the next nodes that lack images, some at a time as the controller does.
 func (p *prePulls) start() {
-	for _, spec := range p.world.PrePulls()[p.read:] {
+	for _, spec := range p.world.PrePulls()[len(p.all):] {
 		p.add(spec)
-		p.read++
 	}
 	for _, pull := range p.all {
 		if pull.workload != nil && !pull.chosen {
@@ -55,7 +52,7 @@ func (p *prePulls) start() {
 	}
 }
 
-func (p *prePulls) add(spec *scenario.PrePull) *prePull {
+func (p *prePulls) add(spec *scenario.PrePull) {
 	i := slices.IndexFunc(p.spec.Workloads, func(w scenario.Workload) bool { return w.Name == spec.Workload })
 	pull := &prePull{spec: spec, workload: p.workloads.all[i]}
 	if !p.enforce {
@@ -73,20 +70,12 @@ func (p *prePulls) add(spec *scenario.PrePull) *prePull {
 		p.policy.ApplyTo(&pull.group, v1alpha1.UnplaceablePods)
 	}
 	p.all = append(p.all, pull)
-	return pull
 }
 
-// justAdded reports whether the rebalancer has asked for copies that no turn has begun. They must not wait for the next event:
-// that is often a new pod, which would then find them ahead of it in its kubelet's queue.
-func (p *prePulls) justAdded() bool {
-	return len(p.all) > 0 && p.all[len(p.all)-1].copies && !p.all[len(p.all)-1].chosen
-}
-
-// underway reports whether nodes still lack images that the scenario brings ahead. Spare copies are no reason for a run to go
-// on: they come whenever units are left.
+// underway reports whether nodes still lack images that the scenario brings ahead.
 func (p *prePulls) underway() bool {
-	return p.read < len(p.world.PrePulls()) || slices.ContainsFunc(p.all, func(pull *prePull) bool {
-		if pull.workload == nil || pull.copies {
+	return len(p.all) < len(p.world.PrePulls()) || slices.ContainsFunc(p.all, func(pull *prePull) bool {
+		if pull.workload == nil {
 			return false
 		}
 		return !pull.chosen || len(pull.nodes)+len(p.errands.byGroup[pull.group.ID]) > 0

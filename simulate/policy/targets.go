@@ -28,6 +28,7 @@ func (d *deletions) alternativeFor(h *heldDeletion) model.NodeID {
 
 func (d *deletions) chooseAmong(r *heldRollout, id model.PodID, move pullfirst.Move, qualifies func(model.NodeID) bool) model.NodeID {
 	move.Siblings = d.world.Workload(r.workload.id).Replicas - 1
+	move.Drain = r.drain
 	move.Stateful = isStateful(r.workload.spec)
 	own := d.world.Pod(id).Node
 	if r.workload.spec.Kind == scenario.DaemonSet {

@@ -14,15 +14,10 @@ import (
 // turn tells the engine what changed, lets it decide and carries the decision out. The next turn comes when all is
 // written.
 func (c *controller) turn() {
-	now := c.world.Now()
-	if c.signalled {
-		c.rebalancer.changedAt = now
-	}
 	c.signalled, c.turnAt = false, never
 	c.tellChanges()
 	d := c.decide()
-	c.rebalancer.check = d.Spread
-	c.intervened = c.intervened || len(d.Holds) > 0 || c.rebalancer.narrowed
+	c.intervened = c.intervened || len(d.Holds) > 0
 	acted := actor{controller: c}
 	intake.CarryOut(d, &acted)
 	c.finish(d, acted.released)
@@ -53,8 +48,6 @@ func (a *actor) Release(d engine.Decision) {
 }
 
 func (a *actor) Evict(eviction engine.Eviction) { a.controller.evict(eviction) }
-
-func (a *actor) PrePull(copies engine.Copies) { a.controller.prePull(copies) }
 
 // tellChanges tells what became known since the last turn, in the order of the real controller. Only answers about images
 // differ: the controller takes them in first, because one of its turns may outlast a pull.
@@ -117,9 +110,10 @@ func (c *controller) release(d engine.Decision) (released bool) {
 			c.workloads.watchBounds(g.workload)
 		}
 		prefer, booking := preferredNodes(r), r.Booking("", d.ID) // the engine keeps no part of a booking
-		c.rebalancer.narrowed = c.rebalancer.narrowed || len(prefer) > 0
-		for _, id := range c.pods.choose(g, r, limit-written) {
+		c.intervened = c.intervened || len(prefer) > 0
+		for i, id := range c.pods.choose(g, r, limit-written) {
 			c.pods.unhold(id)
+			c.world.SetDeletionCost(id, r.DeletionCost(i))
 			c.pods.states[id].released, c.pods.states[id].placed = now, len(prefer) > 0 && !r.Unpacked
 			booking.Pod = c.pods.name(id)
 			c.tell(engine.Event{Released: &booking})
@@ -178,7 +172,7 @@ func (c *controller) finish(d engine.Decision, released bool) {
 	if due := d.NextTurn(clock(now), released, probing); !due.IsZero() {
 		next = min(next, sinceStart(due))
 	}
-	next = min(next, c.rebalancer.nextLook(), c.nodes.pollAt, c.failures.nextBackOff())
+	next = min(next, c.nodes.pollAt, c.failures.nextBackOff())
 	if c.admission.holdsPods() || len(c.errands.byNode) > 0 {
 		next = min(next, now+engine.TurnIdle)
 	}
@@ -186,7 +180,7 @@ func (c *controller) finish(d engine.Decision, released bool) {
 	if len(c.nodes.reports) > 0 {
 		next = min(next, c.nodes.reports[0].due)
 	}
-	if c.hasNews() || c.prePulls.justAdded() { // that came during the turn
+	if c.hasNews() { // that came during the turn
 		next = now
 	}
 	if next != never {

@@ -253,9 +253,6 @@ func (l *workloads) group(w *workload, revision int32, lane engine.Lane) int {
 	spread, deployed := intake.SpreadOf(w.spec.SpreadRules()), w.spec.Kind == scenario.Deployment
 	spread.Nominable = true // no pod of a scenario has a preemptionPolicy
 	g.announced.Follow = spread.Follow(g.announced.Follow, deployed, deployed || w.spec.Kind == scenario.Rollout || w.spec.Kind == scenario.StatefulSet)
-	if follow := g.announced.Follow; follow != nil {
-		follow.Lasting = follow.Lasting || l.keepsData(w.spec) || w.spec.DoNotDisrupt
-	}
 	g.announced.Separations, g.announced.CountedAs = separationsOf(w.spec)
 	g.announced.Images = l.uses(w, revision)
 	for _, image := range l.world.LaterImages(w.id, revision) {
@@ -331,7 +328,6 @@ func (l *workloads) tellGroup(g *group) {
 	w, next := g.workload, g.announced
 	more, earlier := w.Ahead(w.revision(g.revision), g.lane)
 	next.More, next.Back, next.Room = more, nil, w.pool.room
-	next.Owner.Settled = l.isSteady(g)
 	next.Owner.Superseded = next.Owner.Ordered && g.revision != l.world.Workload(w.id).Revision && l.pullFirstOf(w.spec) != v1alpha1.PullFirstNever
 	if earlier != nil {
 		next.Back = intake.Back(next.Images, l.uses(w, earlier.Template))
@@ -343,14 +339,9 @@ func (l *workloads) tellGroup(g *group) {
 }
 
 // sameOutlook reports whether nothing has changed in a group that can change: its pods to come, the images of a
-// rollback, its room, and whether it is settled.
+// rollback, its room, and whether it is superseded.
 func sameOutlook(a, b engine.Group) bool {
 	return a.More == b.More && len(a.Back) == len(b.Back) && a.Room == b.Room && a.Owner == b.Owner
-}
-
-func (l *workloads) isSteady(g *group) bool {
-	w := g.workload
-	return w.IsSteady(w.Replicas, l.world.Ready(w.id, g.revision))
 }
 
 // forgetEmpty tells that a group is gone if it has no pods left.

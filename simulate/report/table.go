@@ -62,7 +62,7 @@ func (r Result) Table() []Column {
 	add("OTHERS THROTTLED", "how many times other clients that share the rate limit were throttled", told("foreignThrottled"))
 	add("HELD, NO PULL", "pods that waited for quota but then used none", told("heldNeverCharged"))
 	add("FIRST PULL", "when the first pull started; this time and those below are measured from the start of the run", told("firstPullStartSeconds"))
-	add("LAST PULL", "when the last pull started; pulls that rebalance pods may start long after all pods were ready", told("lastPullStartSeconds"))
+	add("LAST PULL", "when the last pull started", told("lastPullStartSeconds"))
 	add("BOUND", "the earliest time at which the rate limit allows the last pull to start", told("bound.seconds"))
 	add("WITH RESERVE", "the earliest time at which the last pull can start if the policy's reserved quota stays unused", told("bound.withReserveSeconds"))
 	add("BOUND BY", "the rate limit that determines BOUND", func(p Policy) string { return p.Bound.LimitedBy })

@@ -135,11 +135,9 @@ func (f figures) addOutages(ctx context.Context) error {
 
 func (f figures) addSettings(ctx context.Context) error {
 	for _, variant := range []struct{ label, placement string }{
-		{label: "the defaults", placement: "rebalance: true"},
-		{label: "`spareCopies: true`", placement: "rebalance: true, spareCopies: true"},
-		{label: "`rebalance: false`", placement: "rebalance: false"},
-		{label: "`newNodes: Never`", placement: "rebalance: true, newNodes: Never"},
-		{label: "`follow: Never`", placement: "rebalance: true, follow: Never"},
+		{label: "the defaults"},
+		{label: "`newNodes: Never`", placement: "newNodes: Never"},
+		{label: "`follow: Never`", placement: "follow: Never"},
 	} {
 		days, err := simulateEach(ctx, seedRange(1, 300), settings{policy: "placement: {" + variant.placement + "}"}.mixedDay)
 		if err != nil {

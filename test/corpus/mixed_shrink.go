@@ -4,7 +4,6 @@ import (
 	"context"
 	"iter"
 	"slices"
-	"strings"
 
 	"github.com/pullpace/pace/simulate/scenario"
 )
@@ -18,8 +17,6 @@ type feature struct {
 
 func features() []feature {
 	return []feature{
-		{name: "spare copies", field: "placement.spareCopies", off: "false"},
-		{name: "rebalancing", field: "placement.rebalance", off: "false"},
 		{name: "packing", field: "placement.follow", off: "Never"},
 		{name: "the guard", field: "placement.newNodes", off: "Never"},
 		{name: "pulling first", field: "pullFirst.rollouts", off: "Never"},
@@ -137,7 +134,7 @@ func shrinkHarmful(ctx context.Context, harmful mixedResult, policy string) (sma
 	small.workloads = len(day.workloads)
 	small.events = len(day.timeline)
 	for _, f := range features() {
-		_, harms, err := findHarms(small.result.player(ctx, f.edits(policy)...))
+		_, harms, err := findHarms(small.result.player(ctx, f.edit()))
 		if err != nil {
 			return smallDay{}, err
 		}
@@ -148,11 +145,7 @@ func shrinkHarmful(ctx context.Context, harmful mixedResult, policy string) (sma
 	return small, nil
 }
 
-// edits turns the feature off in the scenario of a mixed day with a policy.
-func (f feature) edits(policy string) (edits []scenario.Edit) {
-	const path = "policies[pace].pace.policy."
-	if !strings.Contains(policy, "placement:") { // a policy that names one field of placement loses the defaults of the others
-		edits = append(edits, scenario.Edit{Path: path + "placement", Value: "{rebalance: true}"})
-	}
-	return append(edits, scenario.Edit{Path: path + f.field, Value: f.off})
+// edit turns the feature off in the scenario of a mixed day.
+func (f feature) edit() scenario.Edit {
+	return scenario.Edit{Path: "policies[pace].pace.policy." + f.field, Value: f.off}
 }

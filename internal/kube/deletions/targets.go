@@ -121,7 +121,7 @@ func (t *Tracker) chooseNode(m move, risk pullfirst.Risk, replacement *trackedRe
 	spreads := slices.ContainsFunc(separated.Rules, inspect.PodRule.SpreadsOverNodes)
 	rule := pullfirst.Move{
 		Risk: risk, Siblings: total, Spreads: spreads, Relocates: m.relocates(),
-		Stateful: workload.IsStateful(m.kept.Owner(), m.kept.Object()), Tied: m.mayNeedOwnNode(), NeedsImages: m.needsWarm,
+		Drain: !m.rollsOut, Stateful: workload.IsStateful(m.kept.Owner(), m.kept.Object()), Tied: m.mayNeedOwnNode(), NeedsImages: m.needsWarm,
 	}
 	if len(m.failedOn) > 0 {
 		rule.Risk = pullfirst.NodeFails

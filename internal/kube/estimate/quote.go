@@ -240,15 +240,12 @@ func placement(pulls, scattered plan.Span, joining int) string {
 	return fmt.Sprintf("%s%s instead of %d: %d %s nodes that have the image", bound, count, scattered.Max, joining, join)
 }
 
-// packing says whether the pods will be packed, and whether for good.
+// packing says whether the pods will be packed beyond a sound spread.
 func packing(answer engine.Answer) string {
-	switch {
-	case answer.Together == 0:
+	if answer.Together == 0 {
 		return ""
-	case answer.Lasting:
-		return fmt.Sprintf("packed until the next rollout: up to %d pods share a node, and Pace cannot evict them", answer.Together)
 	}
-	return fmt.Sprintf("packed for a while: up to %d pods share a node, and some restart later to spread out", answer.Together)
+	return fmt.Sprintf("packed until the next rollout: up to %d pods share a node", answer.Together)
 }
 
 // decide fills in whether the pods would wait, why, and until when.

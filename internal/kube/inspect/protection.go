@@ -56,11 +56,6 @@ func ProtectionFromDrain(p *corev1.Pod) string {
 	return ""
 }
 
-// WillBeProtected reports whether a pod is protected once it runs.
-func WillBeProtected(policy *v1alpha1.PacePolicySpec, p *corev1.Pod) bool {
-	return protectingAnnotation(p.Annotations) != "" || wasRestored(p) || protectingVolume(policy, p) != ""
-}
-
 // veleroRestore labels the objects that Velero has restored.
 const veleroRestore = "velero.io/restore-name"
 

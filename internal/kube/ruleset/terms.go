@@ -60,9 +60,6 @@ func (r *Rules) Terms(t Template) Terms {
 		policy.Spec.ApplyTo(&group, v1alpha1.PlaceablePods)
 		terms.Follow = workload.FollowOf(inspect.SpreadOf(pod, pod.Spec.Affinity, t.Namespace.Labels), group.Follow, pod)
 	}
-	if terms.Follow != nil && inspect.WillBeProtected(policy.Settings(), pod) {
-		terms.Follow.Lasting = true
-	}
 	unsure := terms.Follow != nil && (terms.Follow.Unsure || terms.Follow.KeepsApart || workload.IsStateful(t.Owner, pod)) // a price is an upper bound
 	if unsure || inspect.ForbidsPacking(pod.Annotations) || (t.Deployment != nil && inspect.ForbidsPacking(t.Deployment.Annotations)) {
 		terms.Follow = nil

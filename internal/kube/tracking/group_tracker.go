@@ -126,9 +126,6 @@ func (t *groupTracker) groupOf(p *trackedPod, spec *corev1.PodSpec) (g, identity
 		if g.Follow != nil {
 			g.Follow = workload.FollowOf(inspect.SpreadOf(p.object(), spec.Affinity, ns.labels), g.Follow, p.object())
 		}
-		if g.Follow != nil && inspect.WillBeProtected(policy.Settings(), p.object()) {
-			g.Follow.Lasting = true
-		}
 	}
 	if !ns.paced {
 		g.Mode = ""
@@ -234,7 +231,7 @@ func (t *groupTracker) announcePod(p *trackedPod, target core.NodeID) {
 	next := engine.Pod{
 		ID: p.id, Group: p.group, Phase: inspect.PodPhase(p.object()), Created: p.object().CreationTimestamp.Time,
 		Node: cmp.Or(core.NodeID(p.object().Spec.NodeName), target), ReleasedAt: cmp.Or(gate.ReleasedAt(p.object()), p.stepReleasedAt),
-		Placed: gate.Packed(p.object()), Moved: !gate.MovingSince(p.object()).IsZero(), Terminating: p.object().DeletionTimestamp != nil,
+		Placed: gate.Packed(p.object()), Terminating: p.object().DeletionTimestamp != nil,
 		Protected: inspect.ProtectionUnder(t.policies.podPolicy(p.object()).Settings(), p.object()) != "",
 	}
 	note(t.groups.byID[p.group].gated, p.id, p, next.Phase == engine.PodGated)
@@ -300,7 +297,6 @@ func (t *groupTracker) currentGroup(g *trackedGroup) engine.Group {
 	next.Paused = w.paused
 	next.Resumed = w.resumedAt
 	next.Owner.Gated = t.isGated(g, w)
-	next.Owner.Settled = false
 	next.Owner.Superseded = false
 	next.Owner.NeverPack = w.neverPack || inspect.ForbidsPacking(g.anyPod().object().Annotations)
 	if set, isPerNode := workload.As[workload.PerNode](w.set); isPerNode && next.PullsFirst {
@@ -310,7 +306,6 @@ func (t *groupTracker) currentGroup(g *trackedGroup) engine.Group {
 		next.Owner.Superseded = set.HasLeftRevision(g.anyPod().object()) && ruleset.HoldsDeletions(t.policies.rules, w.set, t.pods.namespace(w.set.GetNamespace()).object)
 	}
 	if r := t.workloads.sets[g.set]; r != nil {
-		next.Owner.Settled = w.IsSteady(r.Wanted, min(r.AvailablePods, r.Live)) // the status may still count an evicted pod
 		more, last := w.Ahead(&r.SetRevision, next.Lane)
 		next.More = more
 		if last != nil {

@@ -12,11 +12,7 @@ import (
 // FollowOf returns how a pod with these rules goes to nodes that have its image, as its policy wishes. nil: it does not.
 func FollowOf(rules intake.Spread, wished *engine.Follow, p *corev1.Pod) *engine.Follow {
 	kind := KindOf(OwnerOf(p).Kind)
-	follow := rules.Follow(wished, kind.Name == DeploymentKind, kind.Serves || isOfOperator(kind, p))
-	if follow != nil && isOfOperator(kind, p) {
-		follow.Spare = false
-	}
-	return follow
+	return rules.Follow(wished, kind.Name == DeploymentKind, kind.Serves || isOfOperator(kind, p))
 }
 
 // IsStateful reports whether a pod of a workload may hold data or a quorum. Pace cannot know what an operator runs, so its pods count too.

@@ -22,7 +22,7 @@ type WorkloadEvictions struct {
 	Earlier *EarlierEvictions `json:"earlier,omitempty"`
 	// Pods is the size of the workload, which sets the limit for Count.
 	Pods int32 `json:"pods"`
-	// Rebalancing records whether restarts have improved the workload's spread.
+	// Rebalancing is ignored, and Pace does not set it.
 	Rebalancing *RebalancingStatus `json:"rebalancing,omitempty"`
 }
 
@@ -33,21 +33,21 @@ type EarlierEvictions struct {
 	Counts []int32 `json:"counts"`
 }
 
-// RebalancingStatus records whether restarts have improved the spread of one revision.
+// RebalancingStatus is ignored. It is part of the schema because stored PullBudgets may have it.
 type RebalancingStatus struct {
-	// Revision is the pod template hash.
+	// Revision is ignored.
 	Revision string `json:"revision,omitempty"`
-	// Pod is the evicted pod, until its replacement is available.
+	// Pod is ignored.
 	Pod string `json:"pod,omitempty"`
-	// Node is the node that Pace chose for the replacement.
+	// Node is ignored.
 	Node string `json:"node,omitempty"`
-	// Pods is the number of running pods before the restart.
+	// Pods is ignored.
 	Pods int32 `json:"pods"`
-	// Pairs is the number of pairs of pods that shared a node before the restart. A restart must lower it.
+	// Pairs is ignored.
 	Pairs int64 `json:"pairs"`
-	// Failures is the number of consecutive restarts that did not improve the spread. Pace gives up at 2.
+	// Failures is ignored.
 	Failures int32 `json:"failures,omitempty"`
-	// Avoid is the last node that a replacement failed to reach.
+	// Avoid is ignored.
 	Avoid string `json:"avoid,omitempty"`
 }
 
@@ -99,12 +99,6 @@ func NewWorkloadEvictions(record engine.EvictionRecord) WorkloadEvictions {
 			out.Earlier = &EarlierEvictions{Counts: counts[:i+1]}
 		}
 	}
-	if r := record.Rebalancing; r.Before.Pods > 0 {
-		out.Rebalancing = &RebalancingStatus{
-			Revision: r.Revision, Pod: string(r.Pod), Node: string(r.Node), Pods: int32(r.Before.Pods), Pairs: int64(r.Before.Pairs),
-			Failures: int32(r.Failures), Avoid: string(r.Avoid),
-		}
-	}
 	return out
 }
 
@@ -119,13 +113,6 @@ func (b *PullBudget) EvictionRecords() (records []engine.EvictionRecord) {
 			for i := range min(len(w.Earlier.Counts), len(record.Earlier)) {
 				record.Earlier[i] = int(w.Earlier.Counts[i])
 			}
-		}
-		if r := w.Rebalancing; r != nil {
-			record.Rebalancing = engine.Rebalancing{
-				Revision: r.Revision, Pod: core.PodID(r.Pod), Node: core.NodeID(r.Node), Failures: int(r.Failures), Avoid: core.NodeID(r.Avoid),
-			}
-			record.Rebalancing.Before.Pods = int(r.Pods)
-			record.Rebalancing.Before.Pairs = int(r.Pairs)
 		}
 		records = append(records, record)
 	}

@@ -5,8 +5,6 @@ package v1alpha1
 type EvictionReason string
 
 const (
-	// EvictedToRebalance is the only reason for which a running pod is evicted: its workload was concentrated on few nodes.
-	EvictedToRebalance EvictionReason = "EvictedToRebalance"
 	// EvictedToCachedImage says that the pod's pull was throttled, and that another node has the image.
 	EvictedToCachedImage EvictionReason = "EvictedToCachedImage"
 	// EvictedToRetryPull says that the pod was in back-off, and that the registry has quota again.
@@ -19,5 +17,5 @@ const (
 
 // EvictionReasons returns all reasons for which Pace evicts pods.
 func EvictionReasons() []EvictionReason {
-	return []EvictionReason{EvictedToRebalance, EvictedToCachedImage, EvictedToRetryPull, EvictedUnschedulable, EvictedSuperseded}
+	return []EvictionReason{EvictedToCachedImage, EvictedToRetryPull, EvictedUnschedulable, EvictedSuperseded}
 }

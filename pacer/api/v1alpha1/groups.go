@@ -68,15 +68,7 @@ func (s *PacePolicySpec) follow() *engine.Follow {
 	if s.Placement.Follow == FollowNever {
 		return nil
 	}
-	enforced := s.Mode == Enforce
-	return &engine.Follow{
-		MinNodes:  int(*s.Placement.MinNodes),
-		Nominate:  true,
-		Spare:     s.Placement.SpareCopies && enforced,
-		Rebalance: s.Placement.Rebalance && enforced,
-		NewNodes:  s.Placement.NewNodes != FollowNever,
-		Lasting:   !s.Placement.Rebalance,
-	}
+	return &engine.Follow{MinNodes: int(*s.Placement.MinNodes), Nominate: true, NewNodes: s.Placement.NewNodes != FollowNever}
 }
 
 func (s *PacePolicySpec) podWaves() engine.Waves {

@@ -27,7 +27,7 @@ type ReleaseMark struct {
 	Only bool `json:"only,omitempty"`
 	// Nominated says that the release nominated the pod for a node, because the API server refused the node affinity.
 	Nominated bool `json:"nominated,omitempty"`
-	// Unpacked says that the pod shares its node no more than it would without Pace, so that it is never rebalanced.
+	// Unpacked says that the pod shares its node no more than it would without Pace.
 	Unpacked bool `json:"unpacked,omitempty"`
 }
 

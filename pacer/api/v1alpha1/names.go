@@ -39,7 +39,7 @@ const (
 	// LabelFailing with the value "true" is on a kept pod whose hold has no deadline, because its replacement fails to pull. The
 	// admission policy pacer-failing-holds denies the workload's controller the deletion of such a pod.
 	LabelFailing = "pullpace.dev/failing"
-	// LabelManagedBy with the value ManagedByPace is on the PullBudgets and PrePulls that Pace made unasked.
+	// LabelManagedBy with the value ManagedByPace is on the PullBudgets that Pace made unasked.
 	LabelManagedBy = "app.kubernetes.io/managed-by"
 	ManagedByPace  = "pace"
 	// LabelPrePull names the PrePull for which a pod brings images.
@@ -87,9 +87,6 @@ const (
 	// AnnotationPrepare is on a cordoned node, and asks the controller to pre-pull for the replacements of its pods. It has the time of
 	// the request, in RFC 3339. `kubectl pace drain` writes it.
 	AnnotationPrepare = "pullpace.dev/prepare"
-	// AnnotationMoving is on a pod that Pace evicts because its workload stands on few nodes, and on the pod that replaces
-	// it. It has the time of that, in RFC 3339.
-	AnnotationMoving = "pullpace.dev/moving"
 	// AnnotationWave is the name of the wave in which a pod was released.
 	AnnotationWave = "pullpace.dev/wave"
 	// AnnotationPaused is the Order of a person to pause a PullBudget or a workload.

@@ -101,7 +101,7 @@ type PullFirst struct {
 	MaxDrainHold *metav1.Duration `json:"maxDrainHold,omitempty"`
 
 	// Only turns off everything but pulling first. No new pod or node waits for quota, no workload is
-	// edited, and nothing is packed or rebalanced. The fields deleteFirst, placement, nodes and
+	// edited, and nothing is packed. The fields deleteFirst, placement, nodes and
 	// rollouts of the policy are then ignored, and pullFirst.rollouts defaults to Always.
 	Only bool `json:"only,omitempty"`
 
@@ -248,7 +248,7 @@ type WaveBy string
 type Placement struct {
 	// Follow is Auto or Never. With Auto, the default, pods go to nodes that have their image or are
 	// pulling it, if the wait that this saves is worth the loss of spread. The workload then needs fewer
-	// pulls, and runs on fewer nodes for a while. With Never, only the scheduler chooses the nodes.
+	// pulls, and runs on fewer nodes until its next rollout. With Never, only the scheduler chooses the nodes.
 	Follow Follow `json:"follow,omitempty"`
 	// MinNodes is the minimum number of nodes that the pods of a workload are spread over. A workload
 	// uses fewer nodes if it has fewer pods, or if the quota does not cover that many nodes. Defaults
@@ -259,18 +259,14 @@ type Placement struct {
 	// are short. Pace marks them as unschedulable, so that the autoscaler adds nodes, and then fills
 	// each new node with few images. With Never, Pace releases such pods at once.
 	NewNodes Follow `json:"newNodes,omitempty"`
-	// SpareCopies pre-pulls the images of each workload onto additional nodes. If any one node is lost, its pods then fit on
-	// nodes that already have their images. Pace creates PrePull resources for the copies. They use only spare quota, at
-	// most a tenth of the rate limit, and stop when disks are full.
+	// SpareCopies is ignored. A PrePull brings images to further nodes.
 	SpareCopies bool `json:"spareCopies,omitempty"`
-	// Rebalance spreads out workloads that Pace concentrated on a few nodes to save pulls. When there is spare quota, Pace
-	// pre-pulls their images onto more nodes and then evicts their pods one at a time. Each eviction restarts a running pod.
-	// Pace respects PodDisruptionBudgets, and never evicts a pod that has a do-not-evict annotation or local storage.
-	// Without Rebalance, Pace concentrates a workload only to avoid a wait of ten minutes or more.
+	// Rebalance is ignored, because Pace restarts no running pod.
 	Rebalance bool `json:"rebalance,omitempty"`
-	// EvictWithEmptyDir lets Pace evict running pods that have emptyDir volumes, as Karpenter does.
-	// The data in these volumes is lost. Writable hostPath volumes, do-not-evict annotations and
-	// PodDisruptionBudgets still protect a pod.
+	// EvictWithEmptyDir lets Pace replace a pod that waits for a pull although its init containers or sidecars may have
+	// written to an emptyDir volume.
+	// The data in these volumes is lost. Writable hostPath volumes and do-not-evict annotations
+	// still protect a pod.
 	EvictWithEmptyDir bool `json:"evictWithEmptyDir,omitempty"`
 }
 

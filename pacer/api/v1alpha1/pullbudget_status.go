@@ -170,16 +170,15 @@ type CrowdedWorkload struct {
 	Nodes int32 `json:"nodes"`
 	// Spread is the number of nodes that the scheduler would have used.
 	Spread int32 `json:"spread"`
-	// Stays is true if Pace does not rebalance this workload.
+	// Stays is always true, because Pace restarts no running pod.
 	Stays bool `json:"stays,omitempty"`
-	// Protected is true if Pace must not evict the pods, because they have a do-not-evict annotation
-	// or local storage.
+	// Protected is ignored, and Pace does not set it.
 	Protected bool `json:"protected,omitempty"`
-	// RestsUntil is the earliest time at which Pace rebalances this workload. Only earlier versions set it.
+	// RestsUntil is ignored, and Pace does not set it.
 	RestsUntil *metav1.Time `json:"restsUntil,omitempty"`
-	// Obstacle says why Pace does not evict the next pod, such as Rejected or NoImprovement.
+	// Obstacle is ignored, and Pace does not set it.
 	Obstacle string `json:"obstacle,omitempty"`
-	// BlockedUntil is when the obstacle ends, if that is known.
+	// BlockedUntil is ignored, and Pace does not set it.
 	BlockedUntil *metav1.Time `json:"blockedUntil,omitempty"`
 }
 

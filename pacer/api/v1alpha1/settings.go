@@ -67,11 +67,6 @@ func (b *PullBudget) Found() bool {
 	return b.Labels[LabelManagedBy] == ManagedByPace && b.Generation <= 1
 }
 
-// IsUnfinishedCopy reports whether Pace made the PrePull for spare copies or rebalancing, and it has pulls left to do.
-func (p *PrePull) IsUnfinishedCopy() bool {
-	return p.Labels[LabelManagedBy] == ManagedByPace && p.Status.FinishedAt == nil && p.DeletionTimestamp == nil
-}
-
 // AnonymousOnly reports whether the PullBudget is the one that Pace made for anonymous pulls from Docker Hub. It does
 // not cover pods with pull secrets, except for those in status.anonymousPullSecrets. That stays so if somebody tunes
 // it, for example with a reserve. It ends if they say which pods or which limit it is for, or remove Pace's label.
@@ -142,9 +137,6 @@ func (s *PacePolicySpec) PausesDisruption() bool {
 // InstalledNodes returns the setting of a new installation with --node-waves: new nodes wait until the limit allows what
 // their DaemonSets pull. In a policy without this field they do not wait.
 func InstalledNodes() *Nodes { return &Nodes{Hold: true} }
-
-// InstalledPlacement returns the setting of a new installation: Pace spreads workloads again after it has packed them.
-func InstalledPlacement() *Placement { return &Placement{Rebalance: true} }
 
 // InstalledPullFirst returns the setting of a new installation. In a policy without this field, no deletion is held.
 func InstalledPullFirst() *PullFirst { return &PullFirst{Rollouts: PullFirstAlways} }

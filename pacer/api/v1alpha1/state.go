@@ -194,8 +194,7 @@ func NewCrowdedStatus(crowded []engine.Crowded) *CrowdedStatus {
 	s := &CrowdedStatus{Workloads: int32(len(crowded)), Worst: []CrowdedWorkload{}}
 	for _, c := range crowded[:min(len(crowded), MostAtRisk)] {
 		s.Worst = append(s.Worst, CrowdedWorkload{Workload: c.Workload, Pods: int32(c.Pods), Fullest: int32(c.Fullest),
-			Nodes: int32(c.Nodes), Spread: int32(c.Spread), Stays: c.Stays, Protected: c.Protected, RestsUntil: orNil(c.RestsUntil, metav1.NewTime),
-			Obstacle: string(c.Obstacle), BlockedUntil: orNil(c.BlockedUntil, metav1.NewTime)})
+			Nodes: int32(c.Nodes), Spread: int32(c.Spread), Stays: true})
 	}
 	return s
 }

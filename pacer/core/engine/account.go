@@ -9,7 +9,7 @@ import (
 )
 
 func newAccount(now time.Time, a Account) *account {
-	return &account{Account: a, ledger: quota.New(now, a.Settings, a.Credentials), workloadPulledAt: now}
+	return &account{Account: a, ledger: quota.New(now, a.Settings, a.Credentials)}
 }
 
 // ledgerWith returns a copy of the ledger that holds an estimate for the pods without a node.

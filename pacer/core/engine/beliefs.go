@@ -13,12 +13,15 @@ const (
 	reviewBeliefsEvery = 10 * time.Minute
 )
 
-// reviewBeliefs forgets the images that kubelets may have deleted unseen, and old refusals. It returns false if no decision can change.
+// reviewBeliefs forgets the images that kubelets may have deleted unseen, and old refusals and evictions. It returns false if no
+// decision can change.
 func (c *cluster) reviewBeliefs(now time.Time) (mayHaveForgotten bool) {
 	if now.Before(c.reviewBeliefsAt) {
 		return false
 	}
 	c.reviewBeliefsAt = now.Add(reviewBeliefsEvery)
+	c.evictions.Prune(now)
+	c.forgetUsers()
 	refusalEnded := c.forgetLost(now)
 	var truncated bitset.Set
 	for n := range c.nodes.each(c.nodes.alive) {

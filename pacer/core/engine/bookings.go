@@ -74,9 +74,6 @@ func (b *bookings) bookEviction(now time.Time, e Eviction) {
 	b.observer.moves.book(now, p, e)
 	b.cluster.evictions.Note(now, evictionRequest(p))
 	p.evictedAt = stamp.Of(now)
-	if r := p.group.Get().revision; e.Reason == EvictToRebalance {
-		b.cluster.evictions.SetRebalancing(r.workload, b.cluster.rebalancingOf(r).Begin(p.id, e.Node, spreadOf(r)))
-	}
 	if e.Reason == EvictToRetryPull && len(p.failures) > 0 {
 		last := p.lastFailure()
 		b.retries.note(now, evictions.Pull{Node: p.node.Name(), Image: last.image}, b.lastDecision.Accounts)
@@ -89,11 +86,6 @@ func (b *bookings) cancelEviction(now time.Time, failed NotEvicted) {
 	p := b.cluster.pods.find(failed.Pod)
 	if p == nil || p.group.Get() == nil {
 		return
-	}
-	r := p.group.Get().revision
-	// A terminating pod was evicted after all, by a request that timed out.
-	if rebalancing := b.cluster.rebalancingOf(r); rebalancing.Pod == p.id && !p.terminating {
-		b.cluster.evictions.SetRebalancing(r.workload, rebalancing.Cancel())
 	}
 	if failed.Rejected {
 		b.observer.moves.noteRejected(now, p)

@@ -21,7 +21,6 @@ func (e *Engine) Brief(now time.Time) (Decision, bool) {
 	}
 	e.standing.until = quota.Earlier(until, t.firstDeadline())
 	e.commitAccounts(t)
-	e.commitSpread(t)
 	return t.decision, true
 }
 
@@ -36,11 +35,7 @@ func (e *Engine) repeat(t *turn, now time.Time) bool {
 	t.decision.At = now
 	explainer{turn: t, constraints: e.constraints}.explainAgain()
 	if e.abilities != nil {
-		planner := evictionPlanner{turn: t, retries: &e.bookings.retries}
-		planner.replaceWaitingAgain()
-		if !now.Before(e.spread.Next) {
-			planner.rebalance()
-		}
+		evictionPlanner{turn: t, retries: &e.bookings.retries}.replaceWaitingAgain()
 	}
 	return !t.decision.acts()
 }

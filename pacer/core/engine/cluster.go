@@ -40,6 +40,7 @@ type cluster struct {
 	pullingNodes    map[imageAccount]*pullingNodes
 	runs            lost.Runs[*node]
 	refusals        lost.Refusals
+	users           map[core.Image]*imageUsers
 	scaleUps        []ScaleUp // as of the last decision, sorted by pool
 	lastOpenedAt    time.Time // when a node last had room for the first time
 	reviewBeliefsAt time.Time
@@ -73,6 +74,7 @@ func (c *cluster) reset() {
 	c.pullingNodes = map[imageAccount]*pullingNodes{}
 	c.runs = lost.Runs[*node]{}
 	c.refusals = lost.Refusals{}
+	c.users = map[core.Image]*imageUsers{}
 	c.groupList = nil
 	c.revisionList = nil
 	c.separations = nil

@@ -26,30 +26,10 @@ type Decision struct {
 	FailingPods int `json:"-"`
 	// Evictions are carried out after the releases.
 	Evictions []Eviction `json:"evictions,omitempty"`
-	// Copies are the images to pre-pull, so that workloads can be spread again or lose a node.
-	Copies []Copies `json:"copies,omitempty"`
 	// IgnoredRequests are the pools whose autoscaler added no node for gated pods, the oldest first.
 	IgnoredRequests []IgnoredRequest `json:"ignoredRequests,omitempty"`
 	// ScaleUps are the pools that grow while pulls are short, or did lately, sorted. They are in no trace.
 	ScaleUps []ScaleUp `json:"-"`
-	// Spread is the result of the last look at how workloads are spread. It is in no trace.
-	Spread SpreadCheck `json:"-"`
-}
-
-// Copies says on how many nodes the images of a workload should be.
-type Copies struct {
-	Workload string
-	Revision string
-	Nodes    int
-}
-
-// SpreadCheck is the result of a look at how workloads are spread.
-type SpreadCheck struct {
-	At time.Time
-	// Next is from when a decision looks again. It is not part of Wake, because no pod waits for it.
-	Next time.Time
-	// Unsettled says that Pace is going to spread some workload again.
-	Unsettled bool
 }
 
 // Failing is a workload revision or a node whose pulls fail. A revision is held until its breaker closes. A node is
@@ -78,10 +58,13 @@ type Release struct {
 	Only bool `json:"only,omitempty"`
 	// Cost is the most that the release may cost, sorted by account.
 	Cost []Cost `json:"cost,omitempty"`
-	// Lasting says that the pods concentrate their workload on Node, and cannot be evicted to spread it again. It is in no trace.
-	Lasting bool `json:"-"`
+	// Rank is 1 if the first of the pods has no sibling on Node, 2 if it has one, and so on. It is 0 if no scale-down chooses among
+	// them. It is in no trace.
+	Rank int `json:"-"`
+	// Concentrates says that the pods pack their workload on Node beyond a sound spread. It is in no trace.
+	Concentrates bool `json:"-"`
 	// Unpacked says that the pods share Node only because the cluster has no other room, as they would without Pace. They are not
-	// [Pod.Placed], so they are never rebalanced. It is in no trace.
+	// [Pod.Placed], so their workload is not reported as [Crowded]. It is in no trace.
 	Unpacked bool `json:"-"`
 	// Early says that the pods must reach the scheduler before those of later releases, which could take their room. It is in no trace.
 	Early bool `json:"-"`
@@ -91,6 +74,17 @@ type Release struct {
 	// Rest says that pods of the group that are still to be created could go now too. Its rollout may then
 	// replace as many pods at a time as its user wants. It is in no trace.
 	Rest bool `json:"-"`
+}
+
+// DeletionCost returns the pod-deletion-cost of the pod at an index of the release. It falls with each further pod on a node, so that
+// a scale-down keeps the spread. The ReplicaSet controller ranks its pods only once, by the siblings on their nodes.
+//
+// Example: 4 + 3 pods shrink to 3. Without a cost, all 4 of the first node go. With it, the nodes keep 2 and 1.
+func (r Release) DeletionCost(index int) int {
+	if r.Rank == 0 {
+		return 0
+	}
+	return 1 - r.Rank - index
 }
 
 // Booking returns the Booking for one pod of the release.

@@ -17,28 +17,17 @@ type distribution struct {
 	pods     int
 	fullest  int // the most on one node
 
-	// capacityFor has the capacity for pods of each size. Most workloads request few sizes, so full nodes are looked at
+	// capacityFor has the nodes with capacity for pods of each size. Most workloads request few sizes, so full nodes are looked at
 	// once and not for each workload.
-	capacityFor   map[Size]capacity
-	podsInCluster int
-	have          bitset.Set // memory for nodesWithImages
-}
-
-// capacity is which nodes take a pod of some size, and how many such pods they take together.
-type capacity struct {
-	nodes bitset.Set
-	pods  int
+	capacityFor map[Size]bitset.Set
+	have        bitset.Set // memory for nodesWithImages
 }
 
 // podsOnNode is a number of pods on the node with an index.
 type podsOnNode struct{ node, pods int }
 
 func newDistribution(s *snapshot) *distribution {
-	d := &distribution{snapshot: s, running: make([]int, len(s.cluster.nodes.byIndex)), capacityFor: map[Size]capacity{}}
-	for _, g := range s.cluster.sortedGroups() {
-		d.podsInCluster += g.podsOnNodes()
-	}
-	return d
+	return &distribution{snapshot: s, running: make([]int, len(s.cluster.nodes.byIndex)), capacityFor: map[Size]bitset.Set{}}
 }
 
 // reschedulingGroups yields the main group of each revision whose pods would come back on another node, sorted by revision.
@@ -91,9 +80,9 @@ func (d *distribution) count(g *group) {
 	}
 }
 
-// nodesWithImages is that of the snapshot. The next call overwrites the result.
-func (d *distribution) nodesWithImages(pulling bool) bitset.Set {
-	d.have = d.snapshot.nodesWithImages(d.have, d.group, pulling)
+// nodesWithImages returns the nodes that have the images of the group. The next call overwrites the result.
+func (d *distribution) nodesWithImages() bitset.Set {
+	d.have = d.snapshot.nodesWithImages(d.have, d.group, false)
 	return d.have
 }
 
@@ -102,7 +91,7 @@ func (d *distribution) nodesWithImages(pulling bool) bitset.Set {
 func (d *distribution) withRoom(nodes bitset.Set) iter.Seq2[int, int] {
 	return func(yield func(int, int) bool) {
 		s := d.snapshot
-		for n := range s.cluster.nodes.eachOf(nodes, d.capacity().nodes, s.cluster.discouragedNodes(d.group)) {
+		for n := range s.cluster.nodes.eachOf(nodes, d.nodesWithCapacity(), s.cluster.discouragedNodes(d.group)) {
 			room := s.roomOn(d.group, n, d.running[n.index])
 			if room > 0 && !yield(n.index, room) {
 				return
@@ -111,26 +100,21 @@ func (d *distribution) withRoom(nodes bitset.Set) iter.Seq2[int, int] {
 	}
 }
 
-// capacity returns the capacity of the cluster for pods of the group's size.
-func (d *distribution) capacity() capacity {
+// nodesWithCapacity returns the nodes that take a pod of the group's size.
+func (d *distribution) nodesWithCapacity() bitset.Set {
 	s := d.snapshot
 	size := d.group.Size
 	open, known := d.capacityFor[size]
 	if !known {
 		for n := range s.cluster.nodes.each(s.cluster.nodes.alive) {
-			if pods := s.takes(n, size); pods > 0 && s.usable(n) {
-				open.nodes.Add(n.index)
-				open.pods += min(pods, maxToldApart)
+			if s.takes(n, size) > 0 && s.usable(n) {
+				open.Add(n.index)
 			}
 		}
 		d.capacityFor[size] = open
 	}
 	return open
 }
-
-// hasLittleCapacity reports whether the cluster has capacity for less than one more pod for every two that it has. The next scale-up
-// then fills the node with a spare copy, and needs the units that the copy cost.
-func (d *distribution) hasLittleCapacity() bool { return 2*d.capacity().pods < d.podsInCluster }
 
 // worstLoss finds the node whose loss leaves most pods without a place on the other nodes that have their images, and
 // counts these pods.

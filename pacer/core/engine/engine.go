@@ -54,7 +54,6 @@ type Engine struct {
 	bookings    *bookings
 	constraints constraints
 	abilities   *Abilities // nil: not observed
-	spread      SpreadCheck
 
 	// ahead is what others wait for and get first. Only Quote sets it: there the others are no pods of this engine.
 	ahead map[core.AccountID]core.Units
@@ -227,12 +226,7 @@ func (e *Engine) planEvictions(t *turn) {
 	if e.abilities == nil {
 		return
 	}
-	planner := evictionPlanner{turn: t, retries: &e.bookings.retries}
-	planner.replaceWaiting()
-	t.decision.Spread = e.spread
-	if !t.now.Before(e.spread.Next) {
-		planner.rebalance()
-	}
+	evictionPlanner{turn: t, retries: &e.bookings.retries}.replaceWaiting()
 }
 
 // commit keeps what follows from the decision of a turn.
@@ -251,7 +245,6 @@ func (e *Engine) commit(t *turn) {
 		}
 		return n.breaker == nil
 	})
-	e.commitSpread(t)
 	e.cluster.scaleUps = t.decision.ScaleUps
 	e.cluster.markedReleases = t.markedReleases
 	for _, c := range t.candidates {
@@ -284,13 +277,6 @@ func (e *Engine) commitAccounts(t *turn) {
 	}
 }
 
-func (e *Engine) commitSpread(t *turn) {
-	if t.decision.Spread.At.Equal(t.now) {
-		e.cluster.reviewEvictions(t.now)
-	}
-	e.spread = t.decision.Spread
-}
-
 // decisionID identifies a decision by its time and its events. It is short because people read it out.
 func (e *Engine) decisionID(now time.Time) string {
 	h := hash.Word(hash.Word(hash.Start, uint64(now.UnixNano())), e.events^e.cluster.cfg.Seed)
@@ -312,18 +298,8 @@ func (e *Engine) snapshotAt(now time.Time) *snapshot {
 	return s
 }
 
-// Rebalance says how to spread workloads again, with quota that nobody waits for. Images are pre-pulled to more nodes: first so
-// that any one node can be lost, then for concentrated workloads. One pod after the other of these moves there. The most
-// concentrated come first.
-//
-// The answer is for reports. What to do now is in [Decision.Copies] and [Decision.Evictions].
-func (e *Engine) Rebalance(now time.Time) (copies []Copies, crowded []Crowded) {
-	r := rebalancer{snapshot: e.snapshotAt(now), rules: e.evictionRules(now)}
-	return r.run(true)
-}
-
 // BlockedEvictions lists the workloads whose pods wait for a registry and would start sooner if Pace could evict them. The answer
-// is for reports. For running pods, see [Crowded.Obstacle].
+// is for reports.
 func (e *Engine) BlockedEvictions(now time.Time) []BlockedEviction {
 	if e.abilities == nil {
 		return nil

@@ -38,7 +38,7 @@ type Event struct {
 	// Withdrawn says that there was no time to write a booked release. The pod is still gated, and may go with
 	// the next decision.
 	Withdrawn core.PodID `json:"withdrawn,omitempty"`
-	// Abilities says what the controller can do. An engine that has observed none evicts no pod, and asks for no copies.
+	// Abilities says what the controller can do. An engine that has observed none evicts no pod.
 	Abilities *Abilities `json:"abilities,omitempty"`
 	// Evicting books an eviction that the caller is about to request. If the request fails, observe NotEvicted.
 	Evicting   *Eviction   `json:"evicting,omitempty"`
@@ -64,8 +64,6 @@ const (
 	EvictToCachedImage EvictionReason = "EvictedToCachedImage"
 	// EvictToRetryPull ends the back-off of a throttled pod, because the registry has quota again.
 	EvictToRetryPull EvictionReason = "EvictedToRetryPull"
-	// EvictToRebalance restarts a running pod, because Pace concentrated its workload on few nodes.
-	EvictToRebalance EvictionReason = "EvictedToRebalance"
 	// EvictSuperseded replaces a pod that fails to pull for a revision which its owner has left.
 	EvictSuperseded EvictionReason = "EvictedSuperseded"
 )
@@ -250,12 +248,6 @@ type Follow struct {
 	// if many of them shared a node (Firm).
 	Stray bool `json:"stray,omitempty"`
 	Firm  bool `json:"firm,omitempty"`
-	// Spare says that their images may come to more nodes, so that any one node can be lost; see [Engine.Rebalance].
-	Spare bool `json:"spare,omitempty"`
-	// Rebalance says that they spread again once the limit is far; see [Engine.Rebalance].
-	Rebalance bool `json:"rebalance,omitempty"`
-	// Lasting says that they cannot be evicted to spread them again, because of their policy, kind, volumes or annotations.
-	Lasting bool `json:"lasting,omitempty"`
 	// Transient says that they run to completion, as the pods of a Job do.
 	Transient bool `json:"transient,omitempty"`
 	// PrefersApart says that their own rules prefer different nodes.
@@ -300,8 +292,6 @@ type Owner struct {
 	System bool `json:"system,omitempty"`
 	// Gated says that admission in Enforce mode can put the gate on its next pod.
 	Gated bool `json:"gated,omitempty"`
-	// Settled says that it has several replicas, that all are available, and that no rollout is under way.
-	Settled bool `json:"settled,omitempty"`
 	// Ordered says that it may create a pod only once the one before is ready, as a StatefulSet does.
 	Ordered bool `json:"ordered,omitempty"`
 	// NeverPack says that its owner would rather wait than have Pace put two of its pods on one node.
@@ -395,7 +385,6 @@ type Pod struct {
 	Started     []core.Image `json:"started,omitempty"`
 	ForeignGate bool         `json:"foreignGate,omitempty"` // another owner's gate is on it
 	Placed      bool         `json:"placed,omitempty"`      // Pace chose its node, to save pulls
-	Moved       bool         `json:"moved,omitempty"`       // it replaces a pod that was evicted to rebalance
 	Terminating bool         `json:"terminating,omitempty"` // it is being deleted, and its owner no longer counts it
 	Protected   bool         `json:"protected,omitempty"`   // it must not be evicted: its owner says so, or it would lose data
 	Ran         bool         `json:"ran,omitempty"`         // it has begun to work, although it may still need pulls
@@ -427,6 +416,8 @@ type ImageShape struct {
 	Missing bool `json:"missing,omitempty"`
 	// Denied says that the registry refuses the image to Pace, which has the same login as the pods.
 	Denied bool `json:"denied,omitempty"`
+	// Public says that the registry has the image for a client without credentials.
+	Public bool `json:"public,omitempty"`
 	// Exempt says that the rate limit does not apply to the image: the registry served it without rate limit headers, and
 	// sent them for another image on the same connection path.
 	Exempt bool `json:"exempt,omitempty"`

@@ -12,7 +12,7 @@ import (
 	"github.com/pullpace/pace/pacer/core/engine/internal/supply"
 )
 
-// This file decides every eviction. A pod is evicted if one of the methods of [evictionPlanner] finds a use for that, and
+// This file decides every eviction. A pod that has never run is evicted if one of the methods of [evictionPlanner] finds a use for that, and
 // there is no [Obstacle].
 
 // evictionPlanner adds evictions to a decision. It works on the snapshot that the releases have left, so a pod is evicted
@@ -189,7 +189,7 @@ func planRescues(t *turn, stuck []waitingPod) (rescues []Eviction) {
 			lostFor[g] = t.cluster.waitForLostImage(t.now, g)
 		}
 		gain := max(t.gainOfRescue(waiting), lostFor[g])
-		packing := t.rules.packingOf(g)
+		packing := t.cluster.packingOf(g)
 		needsSibling := failsDespiteImage(t.cluster, waiting)
 		isWorthIt := func(to *placement.Node) bool {
 			if needsSibling && g.revision.runningPods()[to.Index] == 0 {
@@ -299,14 +299,4 @@ func retryIsPaced(s *snapshot, p *pod) bool {
 // onlyThrottled reports whether the kubelet backs off from a pod because of 429s alone.
 func (p *pod) onlyThrottled() bool {
 	return len(p.failures) > 0 && !p.retrying && !slices.ContainsFunc(p.failures, func(f failure) bool { return !f.throttled })
-}
-
-// rebalance restarts one pod of each concentrated workload for which an emptier node has the images, and asks for the images
-// on more nodes. [Engine.Rebalance] explains which workloads these are.
-func (x evictionPlanner) rebalance() {
-	t := x.turn
-	r := rebalancer{snapshot: &t.snapshot, rules: t.rules, evict: x.evict}
-	copies, crowded := r.run(false)
-	t.decision.Copies = copies
-	t.decision.Spread = nextSpreadCheck(&t.snapshot, crowded)
 }

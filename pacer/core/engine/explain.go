@@ -7,7 +7,6 @@ import (
 
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine/internal/hash"
-	"github.com/pullpace/pace/pacer/core/engine/internal/placement"
 	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
 	"github.com/pullpace/pace/pacer/core/engine/internal/supply"
 	"github.com/pullpace/pace/pacer/core/feedback"
@@ -198,14 +197,14 @@ func (x explainer) canSpare(a *accountState, class core.Class, units core.Units)
 	case a.account.Paused, a.account.MaxInFlight > 0:
 		return false
 	case a.supply.MaxInFlight > 0: // each pod that waits for a slot is then missing
-		return a.unlimited && a.supply.Wait(supply.Demand{Pulls: int(units + a.keptForRest)}) <= placement.PriceOfMissingPod
+		return a.unlimited && a.supply.Wait(supply.Demand{Pulls: int(units + a.keptForRest)}) <= negligibleWait
 	case a.unlimited:
 		return true
 	case !a.usable || a.blocked:
 		return false
 	}
 	missing := a.keptForRest + units - x.turn.snapshot.free(a, class)
-	return missing <= 0 || (a.ledger.IsFixed() && x.turn.snapshot.comeWithin(a, missing, placement.PriceOfMissingPod))
+	return missing <= 0 || (a.ledger.IsFixed() && x.turn.snapshot.comeWithin(a, missing, negligibleWait))
 }
 
 // tellHolds explains what is still held, in the order of release.

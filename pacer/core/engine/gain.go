@@ -96,15 +96,13 @@ func (s *snapshot) drawsOn(r *revision, a *account) bool {
 }
 
 // awaitsPriceUntil returns until when a pod waits for the true price of pulls rather than concentrate its workload on a node, or
-// [stamp.None]. In a rollout the old pods serve meanwhile. A missing pod waits only if it would make half of its workload there,
-// and could not start yet anyway.
+// [stamp.None]. It waits only if it would make half of its workload there, and could not start yet anyway.
 //
-// Example: 12 units pay for 6 pulls at a guessed price of 2, so three rollouts of 8 pods get two nodes each. Only 2 pods go to each
-// node at first. Seconds later a pull is known to cost 1, and the other pods get two more nodes.
+// Example: 4 units pay for 2 pulls at a guessed price of 2, so 8 pods get two nodes. Only 3 pods go to each node at first. Seconds
+// later a pull is known to cost 1, and the other pods get two more nodes.
 func (t *turn) awaitsPriceUntil(c *candidate, to *placement.Node) stamp.Time {
 	together := to.Pods + 1
-	mayWait := c.packing.RollsOut || (2*together >= c.packing.Pods && !to.HasImages())
-	if !mayWait || !c.packing.Concentrates(together) {
+	if 2*together < c.packing.Pods || to.HasImages() || !c.packing.Concentrates(together) {
 		return stamp.None
 	}
 	until := c.group.revision.burstAt.Add(placement.PriceOfSoundSpread)
@@ -162,11 +160,6 @@ func (t *turn) gainOfRescue(waiting waitingPod) time.Duration {
 		wait = max(wait, a.waitOf(g, asked))
 		if f != nil && f.throttled {
 			wait = max(wait, a.supply.WaitAfter429(f.failedAt.Time()))
-		}
-		if f != nil && wait <= supply.LongestForecast && a.supply.IsOnlyBusy() {
-			// The first minutes are a guess that seldom comes true there, so they justify no packing that a restart has to undo. A
-			// stalled pull differs: its wait is measured, and no further attempt ends it.
-			wait = min(wait, placement.PriceOfMissingPod)
 		}
 	}
 	return wait

@@ -36,6 +36,14 @@ func (g *group) use(image core.Image) *ImageUse {
 // keepsApart reports whether the pods of the group are sent to no node that has a pod of their workload, of any revision.
 func (g *group) keepsApart() bool { return g.Stateful || (g.Follow != nil && g.Follow.KeepsApart) }
 
+// rankBeside returns [Release.Rank] for a pod that joins that many siblings.
+func (g *group) rankBeside(siblings int) int {
+	if g.Owner.Ordered || (g.Follow != nil && g.Follow.Transient) {
+		return 0
+	}
+	return siblings + 1
+}
+
 // isPaced reports whether a budget paces an image of the group.
 func (g *group) isPaced() bool { return g.firstAccount() != "" }
 
@@ -125,9 +133,6 @@ func (g *group) countHeld(p *pod, delta int) {
 	}
 	if p.goNow {
 		g.goNow += delta
-	}
-	if p.moved {
-		g.moved += delta
 	}
 	if p.goFirst {
 		g.goFirst += delta
@@ -263,25 +268,31 @@ func (r *revision) podsOn(n *node) int {
 	return pods
 }
 
-// siblingsOn returns how many pods of the workload stay on a node or are on their way there. Unlike [revision.podsOn], it leaves out
+// siblingsOn returns how many pods of the revision stay on a node or are on their way there. Unlike [revision.podsOn], it leaves out
 // the pods that are being deleted, and those that only pull.
-func (w *workload) siblingsOn(n *node) (pods int) {
-	for _, r := range w.revisions {
-		for _, g := range r.groups {
-			if g.Pinned {
-				continue
-			}
-			pods += g.inbound[n]
-			if !g.occupiedNodes().Has(n.index) {
-				continue
-			}
-			pods += int(g.podCounts.perNode[n.index])
-			for _, p := range g.terminating {
-				if p.node.Get() == n {
-					pods--
-				}
+func (r *revision) siblingsOn(n *node) (pods int) {
+	for _, g := range r.groups {
+		if g.Pinned {
+			continue
+		}
+		pods += g.inbound[n]
+		if !g.occupiedNodes().Has(n.index) {
+			continue
+		}
+		pods += int(g.podCounts.perNode[n.index])
+		for _, p := range g.terminating {
+			if p.node.Get() == n {
+				pods--
 			}
 		}
+	}
+	return pods
+}
+
+// siblingsOn is [revision.siblingsOn] for all revisions.
+func (w *workload) siblingsOn(n *node) (pods int) {
+	for _, r := range w.revisions {
+		pods += r.siblingsOn(n)
 	}
 	return pods
 }

@@ -21,8 +21,17 @@ const exemptionDoubtedFor = 24 * time.Hour
 type imageFacts struct {
 	manifestCounts map[core.Image]int
 	exemptions     map[core.Image]exemption
+	access         map[core.Image]imageAccess
 	changes        int // how often an image turned out to have another number of manifests
 }
+
+// imageAccess is who may pull an image, by the registry's last answer. The zero value is that nobody knows.
+type imageAccess int
+
+const (
+	accessPublic imageAccess = iota + 1
+	accessDenied
+)
 
 // exemption is what is known of an image that was reported as exempt.
 type exemption struct {
@@ -31,11 +40,11 @@ type exemption struct {
 }
 
 func newImageFacts() imageFacts {
-	return imageFacts{manifestCounts: map[core.Image]int{}, exemptions: map[core.Image]exemption{}}
+	return imageFacts{manifestCounts: map[core.Image]int{}, exemptions: map[core.Image]exemption{}, access: map[core.Image]imageAccess{}}
 }
 
 func (f *imageFacts) clone() imageFacts {
-	return imageFacts{manifestCounts: maps.Clone(f.manifestCounts), exemptions: maps.Clone(f.exemptions)}
+	return imageFacts{manifestCounts: maps.Clone(f.manifestCounts), exemptions: maps.Clone(f.exemptions), access: maps.Clone(f.access)}
 }
 
 // manifests returns how many manifests a cold pull requests, or the most while nobody has looked.
@@ -69,6 +78,18 @@ func (f *imageFacts) observe(now time.Time, s ImageShape) {
 	}
 }
 
+// observeAccess takes in any answer about an image. One that was given to credentials does not tell whether others may pull it.
+func (f *imageFacts) observeAccess(s ImageShape) {
+	switch {
+	case s.Public:
+		f.access[s.Image] = accessPublic
+	case s.Denied:
+		f.access[s.Image] = accessDenied
+	case !s.Missing:
+		delete(f.access, s.Image)
+	}
+}
+
 // revokeExemption ends the exemption of an image whose pull was throttled. It reports whether there was one.
 func (f *imageFacts) revokeExemption(now time.Time, image core.Image) bool {
 	if !f.exemptions[image].believed {
@@ -81,4 +102,5 @@ func (f *imageFacts) revokeExemption(now time.Time, image core.Image) bool {
 func (f *imageFacts) forget(image core.Image) {
 	delete(f.manifestCounts, image)
 	delete(f.exemptions, image)
+	delete(f.access, image)
 }

@@ -76,11 +76,12 @@ func (c *cluster) hasLostImage(g *group) bool {
 	return len(c.refusals) > 0 && slices.ContainsFunc(g.Images, func(u ImageUse) bool { return c.isRefused(g, u.Image) })
 }
 
-// foreignCopies returns the nodes to which no pod of a group may be led, because they have or pull its lost image for somebody else.
-// The workload must have run its other images there too: behind an init container that fails, their refusal does not show.
+// foreignCopies returns the nodes to which no pod of a group may be led, because they have or pull its lost or private image for
+// somebody else. If an image is lost, the workload must have run its other images there too: behind an init container that fails, their
+// refusal does not show.
 func (c *cluster) foreignCopies(g *group) (foreign bitset.Set) {
 	if !c.hasLostImage(g) {
-		return nil
+		return c.privateCopies(g)
 	}
 	uses := c.uses(g)
 	for i := range uses {

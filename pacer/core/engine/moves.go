@@ -19,8 +19,8 @@ const (
 	longestMoveBackOff = 5 * time.Minute
 )
 
-// After the API server has rejected an eviction, similar pods are left alone for a time that doubles. A
-// PodDisruptionBudget that allows no disruption then costs one request an hour.
+// After the API server has rejected an eviction, the pods of its revision are left alone for a time that doubles. A
+// policy that denies every eviction then costs one request an hour.
 const (
 	firstRejectionBackOff   = 30 * time.Second
 	longestRejectionBackOff = time.Hour
@@ -31,7 +31,7 @@ type moves struct {
 	underWay []move // the oldest first
 	// inARow has the pods that replace moved ones, and how many moves in a row led to each.
 	inARow   map[core.PodID]int
-	rejected map[rejectedPods]rejection
+	rejected map[string]rejection // by revision
 }
 
 // move is a pod that Pace evicts, or that somebody deleted while it waited for a registry.
@@ -48,18 +48,7 @@ type move struct {
 	left, replaced bool
 }
 
-// rejectedPods are the pods that a rejected eviction tells about. A PodDisruptionBudget applies only to running pods, so its
-// rejection must not delay the rescue of waiting ones.
-type rejectedPods struct {
-	revision string
-	running  bool
-}
-
-func podsLike(p *pod) rejectedPods {
-	return rejectedPods{revision: p.group.Get().revision.name, running: p.phase == PodPulled}
-}
-
-// rejection is how long such pods are left alone.
+// rejection is how long the pods of a revision are left alone.
 type rejection struct {
 	until   time.Time
 	backOff time.Duration
@@ -112,16 +101,17 @@ func (m *moves) cancel(id core.PodID) {
 
 // noteRejected starts a back-off, because the API server rejected the eviction of a pod.
 func (m *moves) noteRejected(now time.Time, p *pod) {
-	maps.DeleteFunc(m.rejected, func(_ rejectedPods, last rejection) bool { return now.Sub(last.until) > longestRejectionBackOff })
-	last := m.rejected[podsLike(p)]
+	maps.DeleteFunc(m.rejected, func(_ string, last rejection) bool { return now.Sub(last.until) > longestRejectionBackOff })
+	revision := p.group.Get().revision.name
+	last := m.rejected[revision]
 	if now.Before(last.until) {
 		return // the answer is to another eviction of the same decision
 	}
 	if m.rejected == nil {
-		m.rejected = map[rejectedPods]rejection{}
+		m.rejected = map[string]rejection{}
 	}
 	backOff := min(max(2*last.backOff, firstRejectionBackOff), longestRejectionBackOff)
-	m.rejected[podsLike(p)] = rejection{until: now.Add(backOff), backOff: backOff}
+	m.rejected[revision] = rejection{until: now.Add(backOff), backOff: backOff}
 }
 
 // noteLeaving notes a pod that is being deleted or is gone. Call it before the pod changes.
@@ -136,7 +126,7 @@ func (m *moves) noteLeaving(now time.Time, p *pod) {
 		u.left = true
 		u.since = now
 		u.toCache = u.toCache || stuck
-		delete(m.rejected, podsLike(p))
+		delete(m.rejected, g.revision.name)
 		m.reassignSuccessor(now, g.revision)
 	} else if stuck {
 		m.expect(now, g)
@@ -155,7 +145,7 @@ func (m *moves) expect(now time.Time, g *group) {
 // noteReleased takes a pod as the successor in the oldest move of its revision. Pods of a revision are alike, so it does not
 // matter which one the owner meant.
 func (m *moves) noteReleased(now time.Time, p *pod, r *revision) {
-	m.replace(p, func(u move) bool { return u.awaitsSuccessor(now, r) && (u.left || p.moved) })
+	m.replace(p, func(u move) bool { return u.awaitsSuccessor(now, r) && u.left })
 }
 
 // noteUngated takes a pod that Pace did not release as the successor of an evicted one: it has missed the webhook.
@@ -183,7 +173,7 @@ func (m *moves) replace(successor *pod, match func(move) bool) {
 		return
 	}
 	m.underWay[i].replaced = true
-	if inARow := m.underWay[i].inARow; inARow > 0 && !successor.moved {
+	if inARow := m.underWay[i].inARow; inARow > 0 {
 		if m.inARow == nil {
 			m.inARow = map[core.PodID]int{}
 		}
@@ -197,14 +187,14 @@ func (m *moves) isUnderWay(now time.Time, id core.PodID) bool {
 }
 
 // rejectedUntil returns when the back-off after a rejected eviction ends for a pod.
-func (m *moves) rejectedUntil(p *pod) time.Time { return m.rejected[podsLike(p)].until }
+func (m *moves) rejectedUntil(p *pod) time.Time { return m.rejected[p.group.Get().revision.name].until }
 
 // backsOffUntil returns when a successor that waits like its predecessor may be evicted in turn.
 //
 // The first successor is evicted at once. After more moves in a row it must be 5 s old, then 10 s, 20 s and so on.
-func (m *moves) backsOffUntil(p *pod, reason EvictionReason) time.Time {
+func (m *moves) backsOffUntil(p *pod) time.Time {
 	before := m.inARow[p.id]
-	if reason == EvictToRebalance || before <= 1 {
+	if before <= 1 {
 		return time.Time{}
 	}
 	const enoughDoublings = 10
@@ -212,15 +202,12 @@ func (m *moves) backsOffUntil(p *pod, reason EvictionReason) time.Time {
 }
 
 // successorNodes returns one entry for each successor that a held pod of a group may be: the node that is kept for it, or
-// nothing. A pod that admission marked as a successor counts even if the move is unknown, as after a fail-over.
+// nothing.
 func (m *moves) successorNodes(now time.Time, g *group) (nodes []core.NodeID) {
 	for i := range m.underWay {
-		if u := &m.underWay[i]; u.awaitsSuccessor(now, g.revision) && (u.left || g.moved > 0) {
+		if u := &m.underWay[i]; u.awaitsSuccessor(now, g.revision) && u.left {
 			nodes = append(nodes, u.node)
 		}
-	}
-	for len(nodes) < g.moved {
-		nodes = append(nodes, "")
 	}
 	return nodes
 }

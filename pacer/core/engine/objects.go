@@ -31,8 +31,6 @@ type account struct {
 	// lastDrip is when a pod was last released although there was no quota for it, nextDrip when the next may be.
 	lastDrip, nextDrip time.Time
 
-	// workloadPulledAt is when the last pull began that was no pre-pull, or when the account became known: earlier pulls were not seen.
-	workloadPulledAt time.Time
 	// headDueUntil is until when a replacement may send a HEAD for an image that was pulled first; see keepsLastUnit.
 	headDueUntil time.Time
 
@@ -142,10 +140,9 @@ type group struct {
 	Group
 	held, unbound, bound, pulled podSet
 
-	// Among the held pods: those with another owner's gate too, those that a person released or put first, and those
-	// that replace a pod which was evicted to rebalance.
-	foreignGated, goNow, goFirst, moved int
-	prepared                            int // the held pods for which a node has pulled first
+	// Among the held pods: those with another owner's gate too, and those that a person released or put first.
+	foreignGated, goNow, goFirst int
+	prepared                     int // the held pods for which a node has pulled first
 	// Among the unbound pods: those that we released, those that we never held, and those without a node to go to.
 	released, ungated int
 	unschedulable     []*pod
@@ -253,7 +250,6 @@ type pod struct {
 	goNow       bool // a person released it at once
 	goFirst     bool // a person put it first in line
 	placed      bool // Pace chose its node
-	moved       bool // it replaces a pod that was evicted to rebalance
 	protected   bool // it must not be evicted
 	ran         bool // it has begun to work
 	retrying    bool // its kubelet may be pulling again after a failure

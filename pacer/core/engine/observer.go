@@ -135,7 +135,7 @@ func (o *observer) observePod(now time.Time, seen *Pod) {
 	p := c.pods.find(seen.ID)
 	skipsRelease := seen.Phase != PodGated && (p == nil || p.isHeld())
 	if p == nil {
-		if g := c.groups[seen.Group]; g != nil && !seen.Moved && now.Sub(seen.Created) < seriesWithin {
+		if g := c.groups[seen.Group]; g != nil && now.Sub(seen.Created) < seriesWithin {
 			c.noteNewPod(g, stamp.Of(seen.Created))
 		}
 		p = &pod{id: seen.ID}
@@ -245,6 +245,7 @@ func (o *observer) trackPulls(now time.Time, g *group, p *pod) {
 	for i := range g.Images {
 		u := &o.cluster.uses(g)[i]
 		key := u.keyOn(n)
+		o.cluster.noteUser(g, u)
 		switch {
 		case p.phase == PodPulled || slices.Contains(p.started, u.image):
 			o.startUnseen(now, key, u, p)

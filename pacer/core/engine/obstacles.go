@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/pullpace/pace/pacer/core/engine/internal/evictions"
-	"github.com/pullpace/pace/pacer/core/engine/internal/placement"
 )
 
 // Obstacle says why a pod is not evicted. It is empty if the pod may be.
@@ -24,10 +23,7 @@ const (
 	// ObstacleNotEnforced means that no policy in Enforce mode applies to the pod, or that its policy only pulls first.
 	ObstacleNotEnforced Obstacle = "NotEnforced"
 	// ObstacleHasRun means that the pod's main container has run, or that an init container is at work.
-	// Only rebalancing restarts such a pod.
 	ObstacleHasRun Obstacle = "HasRun"
-	// ObstacleUnsettled means that the workload is rolling out, or that one of its replicas is not available.
-	ObstacleUnsettled Obstacle = "Unsettled"
 	// ObstaclePaused means that a person paused the workload.
 	ObstaclePaused Obstacle = "Paused"
 	// ObstacleNeverPack means that the workload has opted out of packing, and so of the evictions that come with it.
@@ -39,21 +35,16 @@ const (
 	ObstacleNoGate Obstacle = "NoGate"
 )
 
-// These obstacles follow from the controller's [Abilities], from earlier evictions and from failed pulls.
+// These obstacles follow from the controller's [Abilities], and from earlier evictions.
 const (
 	// ObstacleNoPermission means that the controller may not evict pods.
 	ObstacleNoPermission Obstacle = "NoPermission"
-	// ObstacleUnderWay means that the pod's eviction was requested a moment ago, or that the result of the last restart is not
-	// known yet.
+	// ObstacleUnderWay means that the pod's eviction was requested a moment ago.
 	ObstacleUnderWay Obstacle = "UnderWay"
 	// ObstacleRejected means that the API server rejected the eviction of such a pod a short time ago.
 	ObstacleRejected Obstacle = "Rejected"
 	// ObstacleBackOff means that the last successor was no better off than the pod that it replaced.
 	ObstacleBackOff Obstacle = "BackOff"
-	// ObstacleNoImprovement means that restarts did not spread the revision, and that Pace has given up.
-	ObstacleNoImprovement Obstacle = "NoImprovement"
-	// ObstacleImageLost means that the registry refuses an image of a running pod, so that its successor might not start.
-	ObstacleImageLost Obstacle = "ImageLost"
 	// ObstacleLimitReached means that the workload has had as many evictions as it may.
 	ObstacleLimitReached Obstacle = "LimitReached"
 )
@@ -71,7 +62,7 @@ func (g *Group) ObstacleTo(reason EvictionReason, p *Pod) Obstacle {
 		return ObstaclePaused
 	case g.Owner.NeverPack:
 		return ObstacleNeverPack
-	case reason == EvictUnschedulable:
+	case reason == EvictUnschedulable && !p.Ran:
 		return "" // Pace itself restricted the pod, so Pace undoes that in any mode
 	case g.Owner.System:
 		return ObstacleSystemPod
@@ -79,9 +70,7 @@ func (g *Group) ObstacleTo(reason EvictionReason, p *Pod) Obstacle {
 		return ObstacleNotEnforced
 	case g.Owner.Ordered && reason != EvictSuperseded:
 		return ObstacleStatefulSet
-	case reason == EvictToRebalance && !g.Owner.Settled:
-		return ObstacleUnsettled
-	case reason != EvictToRebalance && p.Ran:
+	case p.Ran:
 		return ObstacleHasRun
 	case reason == EvictToRetryPull, reason == EvictSuperseded:
 		return "" // the successor pulls on any node
@@ -89,6 +78,19 @@ func (g *Group) ObstacleTo(reason EvictionReason, p *Pod) Obstacle {
 		return ObstacleNoGate
 	}
 	return ""
+}
+
+// EvictionRecord is what must survive a restart of the evictions in one workload.
+type EvictionRecord = evictions.Record
+
+// evictionRequest describes a pod to the history of evictions.
+func evictionRequest(p *pod) evictions.Request {
+	g := p.group.Get()
+	request := evictions.Request{Workload: g.Workload, Account: g.firstAccount(), Pods: g.revision.size()}
+	if p.evictedAt != 0 {
+		request.Earlier = p.evictedAt.Time()
+	}
+	return request
 }
 
 // maxEvictions is how many pods one decision evicts for one reason.
@@ -108,19 +110,13 @@ func (x evictionRules) obstacleTo(reason EvictionReason, p *pod, planned []strin
 	if obstacle := x.untimedObstacleTo(reason, p); obstacle != "" {
 		return obstacle, time.Time{}
 	}
-	g := p.group.Get()
-	history := x.cluster.evictions
-	if until := history.LimitedUntil(x.now, evictionRequest(p), planned); x.now.Before(until) {
+	if until := x.cluster.evictions.LimitedUntil(x.now, evictionRequest(p), planned); x.now.Before(until) {
 		return ObstacleLimitReached, until
 	}
 	if until := x.moves.rejectedUntil(p); x.now.Before(until) {
 		return ObstacleRejected, until
 	}
-	until := x.moves.backsOffUntil(p, reason)
-	if reason == EvictToRebalance && x.cluster.rebalancingOf(g.revision).Failures > 0 {
-		until = history[g.Workload].Last.Add(evictions.FailureBackOff)
-	}
-	if x.now.Before(until) {
+	if until := x.moves.backsOffUntil(p); x.now.Before(until) {
 		return ObstacleBackOff, until
 	}
 	return "", time.Time{}
@@ -129,61 +125,20 @@ func (x evictionRules) obstacleTo(reason EvictionReason, p *pod, planned []strin
 // untimedObstacleTo returns an obstacle whose end is not known.
 func (x evictionRules) untimedObstacleTo(reason EvictionReason, p *pod) Obstacle {
 	g := p.group.Get()
-	var rebalancing Rebalancing
-	if reason == EvictToRebalance {
-		if obstacle := x.obstacleToUnpacking(g); obstacle != "" {
-			return obstacle
-		}
-		rebalancing = x.cluster.rebalancingOf(g.revision)
-	}
 	if obstacle := g.ObstacleTo(reason, &Pod{Terminating: p.terminating, Protected: p.protected, Ran: p.ran || p.mayRunUnreported()}); obstacle != "" {
 		return obstacle
 	}
-	choosesNode := reason == EvictToCachedImage || reason == EvictToRebalance
 	switch {
 	case !x.abilities.Evict:
 		return ObstacleNoPermission
-	case reason == EvictToRebalance && x.cluster.hasLostImage(g):
-		return ObstacleImageLost
-	case choosesNode && !x.abilities.Gate:
+	case reason == EvictToCachedImage && !x.abilities.Gate:
 		return ObstacleNoGate
 	case reason != EvictUnschedulable && slices.Contains(x.abilities.SuspendedIn, g.Namespace):
 		return ObstacleNoGate
-	case p.evictedAt != 0 && x.moves.isUnderWay(x.now, p.id), x.cluster.awaitsResult(rebalancing):
+	case p.evictedAt != 0 && x.moves.isUnderWay(x.now, p.id):
 		return ObstacleUnderWay
 	}
 	return ""
-}
-
-// obstacleToUnpacking returns what keeps every pod of a group that can be placed from being rebalanced, until the next rollout or
-// until a person changes a setting.
-func (x evictionRules) obstacleToUnpacking(g *group) Obstacle {
-	switch {
-	case x.cluster.rebalancingOf(g.revision).GaveUp():
-		return ObstacleNoImprovement
-	case g.Owner.NeverPack:
-		return ObstacleNeverPack
-	case g.Owner.Ordered:
-		return ObstacleStatefulSet
-	case g.Follow == nil || g.Follow.Lasting:
-		return ObstacleProtected
-	case x.abilities != nil && !x.abilities.Evict:
-		return ObstacleNoPermission
-	}
-	return ""
-}
-
-// packingOf describes a group that can be placed.
-func (x evictionRules) packingOf(g *group) placement.Packing {
-	return placement.Packing{
-		Pods:         g.revision.size(),
-		MinNodes:     g.Follow.MinNodes,
-		Forbidden:    g.Stateful || g.Owner.NeverPack,
-		Transient:    g.Follow.Transient,
-		PrefersApart: g.Follow.PrefersApart,
-		RollsOut:     g.Lane == LaneNormal && !g.Follow.Transient && x.cluster.servesElsewhere(g.revision),
-		Lasting:      x.obstacleToUnpacking(g) != "",
-	}
 }
 
 // mayRunUnreported reports whether a container may run although the pod's status does not show it. The kubelet pulls and starts

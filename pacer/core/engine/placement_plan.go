@@ -2,6 +2,7 @@ package engine
 
 import (
 	"slices"
+	"time"
 
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine/internal/placement"
@@ -45,7 +46,6 @@ func (t *turn) planPlacement() {
 			t.neededNodes.AddAll(t.cluster.poolNodes(c.group.Pool))
 		}
 	}
-	t.narrow(following)
 	t.widen(slices.Clone(following))
 	for _, c := range following {
 		t.trim(c)
@@ -69,6 +69,9 @@ func (t *turn) hasPodsOnTheirWay(g *group) bool {
 	return len(g.unbound.pods) > len(g.unschedulable) || slices.ContainsFunc(g.unschedulable, mayCount)
 }
 
+// negligibleWait is the longest wait for pulls that is no shortage.
+const negligibleWait = 30 * time.Second
+
 // plansNoPacking reports whether nothing is short for the plan of a candidate, so that its pods share nodes only for lack of others.
 // Pods follow their image by the most that they may cost, which is often much more than their plan.
 //
@@ -79,7 +82,22 @@ func (t *turn) plansNoPacking(c *candidate) bool {
 	if c.awaitsNodes() { // the plan counts on any number of nodes
 		usesAllNodes = !c.packing.Concentrates(plan.Share)
 	}
-	return usesAllNodes && t.gain(c) <= placement.PriceOfMissingPod
+	return usesAllNodes && t.gain(c) <= negligibleWait
+}
+
+// Packing is what decides how many pods of a workload may share a node.
+type Packing = placement.Packing
+
+// packingOf describes a group that can be placed.
+func (c *cluster) packingOf(g *group) placement.Packing {
+	return placement.Packing{
+		Pods:         g.revision.size(),
+		MinNodes:     g.Follow.MinNodes,
+		Forbidden:    g.Stateful || g.Owner.NeverPack,
+		Transient:    g.Follow.Transient,
+		PrefersApart: g.Follow.PrefersApart,
+		RollsOut:     g.Lane == LaneNormal && c.servesElsewhere(g.revision),
+	}
 }
 
 // followsImage reports whether the pods of a candidate go where their image is. They do if the wait is worth the least
@@ -110,7 +128,7 @@ func (t *turn) followsImage(c *candidate) bool {
 	if c.gainIfSpread <= placement.PriceOfSoundSpread {
 		return g.Follow.Transient && c.gainIfSpread > placement.PriceOfTransient
 	}
-	p := t.rules.packingOf(g)
+	p := t.cluster.packingOf(g)
 	return c.awaitsNodes() || p.Pods == 1 || c.gainIfSpread > p.Price(2) || t.hasUnusedWarmNode(g)
 }
 
@@ -151,24 +169,6 @@ func (t *turn) avoidsRefusals(g *group) bool {
 			return t.snapshot.of(a).waitOf(g, supply.Demand{Units: 1, Pulls: 1}) > 0
 		})
 	})
-}
-
-// narrow lets scale-ups put all their new pods on one new node, for as long as the quota does not cover the plans. Their running pods
-// are on another node already. A forecast is not enough for that.
-//
-// Example: a workload with a sidecar grows from 1 to 4 pods, beside another that needs the last 8 of 10 pulls. It takes 2 pulls, not 4.
-func (t *turn) narrow(line []*candidate) {
-	for _, c := range line {
-		plan := &c.targets.plan
-		if !c.awaitsNodes() || plan.NodesUsed == 0 || plan.ZoneSkew > 0 || plan.Pulls == 0 {
-			continue
-		}
-		if t.gain(c) > max(c.packing.Price(c.packing.Pods-1), supply.LongestForecast) {
-			t.addDemand(c, -1)
-			c.targets.expectNodes(1)
-			t.addDemand(c, 1)
-		}
-	}
 }
 
 // widen spreads workloads over more nodes for as long as the wait for these pulls is below the price of doing without. Those on

@@ -63,11 +63,7 @@ func (p *placer) awaitsProbe(c *candidate) bool {
 }
 
 // placeSuccessors releases the successors of moved pods to nodes that have their images. They need no pull there, so no
-// constraint holds them. They may also put more than half of a workload on one node. While an image is lost, all other held pods
-// follow it too, because they would fail on any other node.
-//
-// Example: 4 of 8 pods run on a, and 4 are throttled on other nodes. All 8 on a serve better than 4 that run and 4 that wait
-// for the window to pass. Rebalancing spreads them later.
+// constraint holds them. While an image is lost, all other held pods follow it too, because they would fail on any other node.
 func (p *placer) placeSuccessors(c *candidate) {
 	t := p.turn
 	g := c.group

@@ -17,7 +17,6 @@ func (p *pod) observe(now time.Time, seen *Pod) {
 	p.foreignGate = seen.ForeignGate
 	p.standsBy = seen.AwaitsPredecessor
 	p.placed = seen.Placed
-	p.moved = seen.Moved
 	p.terminating = seen.Terminating
 	p.protected = seen.Protected
 	p.ran = seen.Ran

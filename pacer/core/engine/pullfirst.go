@@ -49,6 +49,7 @@ func (t *turn) releasePrepared(c *candidate) {
 		}
 		// A volume may tie the pod to the node of its sibling, which only the scheduler knows.
 		if !g.Stateful || !t.hasNodeWithFewer(g, g.revision.owner.siblingsOn(n)+sent[n], sent) {
+			r.Rank = g.rankBeside(g.revision.siblingsOn(n) + sent[n])
 			r.Node = n.ID
 			r.Nodes = []core.NodeID{n.ID}
 			r.Only = true

@@ -57,9 +57,6 @@ func (t *pullTracker) begin(now time.Time, key pullKey, first *pod) *pull {
 	running.unpaid = !running.inherited && !first.waitedForQuota() && key.account.ledger.Exhausted(now)
 	running.pods = running.firstPod[:0]
 	running.link()
-	if g := first.group.Get(); g != nil && !g.prePulls() && !running.wasPresent {
-		key.account.workloadPulledAt = now
-	}
 	return running
 }
 
@@ -245,6 +242,7 @@ func (t *pullTracker) end(now time.Time, running *pull, outcome quota.Outcome) {
 		}
 		t.breakers.pullSucceeded(now, running)
 		t.cluster.noteServed(running)
+		t.cluster.noteDownload(running)
 		if !t.cluster.replacing {
 			a.learnFromSuccess(now, running)
 		}
@@ -356,6 +354,7 @@ func (t *pullTracker) forgetUnusedImages() {
 func (t *pullTracker) observeShape(now time.Time, s ImageShape) {
 	t.forgetUnusedImages()
 	t.breakers.hearImage(now, s)
+	t.cluster.images.observeAccess(s)
 	if s.Missing || s.Denied {
 		return
 	}

@@ -32,10 +32,8 @@ type Answer struct {
 	Now     int   // how many pods go at once
 	Joining int   // how many of all go to nodes that have their images, or pull them for others
 	Hold    *Hold // what the rest waits for; nil: all go
-	// Together is how many of the pods will share the fullest node, if that is more than a sound spread has. Lasting says that
-	// they stay so until their next rollout.
+	// Together is how many of the pods will share the fullest node, if that is more than a sound spread has.
 	Together int
-	Lasting  bool
 }
 
 // Pulling is the pulls of one image that one account pays for.
@@ -149,7 +147,6 @@ func (a *Answer) addRest(t *turn, c *candidate, pods int) {
 		}
 		if c.packing.Concentrates(together) {
 			a.Together = together
-			a.Lasting = c.packing.Lasting
 		}
 	}
 	for _, charge := range t.snapshot.prices.appendCharges(nil, c.group, &t.unbound.pending) {

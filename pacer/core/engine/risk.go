@@ -52,7 +52,7 @@ func (e *Engine) Risks(now time.Time) []Risk {
 
 // riskOf returns the risk of one workload. It has no Account if there is none.
 func riskOf(d *distribution, ledgers map[core.AccountID]*quota.Ledger) Risk {
-	have := d.nodesWithImages(false)
+	have := d.nodesWithImages()
 	lost, waiting := d.worstLoss(have)
 	if waiting == 0 {
 		return Risk{}

@@ -169,8 +169,8 @@ func (a *accountState) waitOf(g *group, d supply.Demand) time.Duration {
 	return a.supply.Wait(d)
 }
 
-// isBusy reports whether something waited for an account in the last decision, or its circuit breaker is open. After a 429 a
-// copy may be the pull that the breaker tries, since nobody else may want one.
+// isBusy reports whether something waited for an account in the last decision, or its circuit breaker is open. After a 429, the
+// successor of a throttled pod may be the pull that the breaker tries, since nobody else may want one.
 func isBusy(a *account) bool {
 	triesAgain := a.breaker.State == feedback.Trying && a.breaker.Cause.Class == feedback.Throttled
 	return a.Paused || a.awaited || (!a.breaker.Closed() && !triesAgain)

@@ -123,7 +123,7 @@ func waitMatters(before, now time.Duration) bool {
 
 // waitOfPods returns how long the pods of an account will wait, as far as placement tells waits apart.
 func (a *accountState) waitOfPods() time.Duration {
-	return min(a.supply.Wait(a.ofPods), placement.HighestPrice+time.Second)
+	return min(a.supply.Wait(a.ofPods), placement.PriceOfConcentration+time.Second)
 }
 
 // offerOf returns what an account offers in a turn that has released no pod.
@@ -149,4 +149,4 @@ func (t *turn) offerOf(a *accountState, withHeads bool) offer {
 	return o
 }
 
-func (d *Decision) acts() bool { return len(d.Releases)+len(d.Evictions)+len(d.Copies) > 0 }
+func (d *Decision) acts() bool { return len(d.Releases)+len(d.Evictions) > 0 }

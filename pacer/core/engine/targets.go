@@ -27,6 +27,9 @@ type targets struct {
 	listed    bitset.Set
 	preferred []core.NodeID   // see preferredNodes
 	victims   map[*node]Spare // see addVictims
+
+	mostPerNode int // see mayShare
+	fewest      int // cache; see fewestOnANode. It is -1 until that is asked
 }
 
 // find makes x the targets of that many more pods of a group, and reuses its memory. throttled are the nodes where the HEAD
@@ -37,9 +40,15 @@ func (x *targets) find(s *snapshot, g *group, pods int, throttled bitset.Set) {
 		snapshot: s,
 		group:    g,
 		withRoom: c.nodesWithRoom(g.Pool, g.Size),
+		fewest:   -1,
 		cold:     x.cold[:0],
 		listed:   c.nodesHavingImages(x.listed[:0], g, c.uses(g), true),
 		plan:     placement.Plan{ToPlace: pods, Warm: x.plan.Warm[:0], ColdRoom: x.plan.ColdRoom[:0], PodsInZone: make([]int, len(c.nodes.zoneNumbers))},
+	}
+	packing := c.packingOf(g)
+	x.mostPerNode = packing.MostPerNode()
+	if pool := c.pools[g.Pool]; pool != nil && !packing.Forbidden { // in a small pool, the scheduler puts as many on each node
+		x.mostPerNode = max(x.mostPerNode, placement.PerNode(packing.Pods, len(pool.Nodes)))
 	}
 	// A pod that has just lost its node should not lose the next one too.
 	avoidsLeaving := g.Lane == LaneRepair && s.hasSuccessor(x.withRoom.all)
@@ -219,6 +228,7 @@ func (x *targets) addCold(n *node) {
 	x.listed.Add(n.index)
 	if target := x.describe(n); target.Room > 0 && s.usable(n) {
 		target.PullingSince = stamp.Never
+		target.MissingImages += s.cluster.privateCopiesOn(x.group, n)
 		// Replacements go to the emptiest node, as the scheduler would send them. That is the newest, which is lost last.
 		if x.group.Lane != LaneRepair {
 			target.Busy = len(n.pulls) + s.podsComingTo(n)
@@ -230,7 +240,42 @@ func (x *targets) addCold(n *node) {
 
 // chooseWarm returns a node where the next pod causes no new pull, or nil.
 func (x *targets) chooseWarm(filters ...placement.Filter) *placement.Node {
-	return x.choose(x.plan.Warm, filters...)
+	return x.choose(x.plan.Warm, append(filters, x.mayShare)...)
+}
+
+// mayShare passes the nodes that get another pod without exceeding [placement.Packing.MostPerNode]. Beyond that, it passes only the
+// nodes that the scheduler would choose too. Every pod that Pace sends to a sibling passes here, whatever the reason.
+func (x *targets) mayShare(n *placement.Node) bool {
+	return n.Pods < x.mostPerNode || n.Pods <= x.fewestOnANode()
+}
+
+// fewestOnANode returns how many pods of the revision the emptiest node has that takes another. That includes nodes which the plan
+// leaves out, for example because their pull fails.
+func (x *targets) fewestOnANode() int {
+	if x.fewest >= 0 {
+		return x.fewest
+	}
+	s := x.snapshot
+	x.fewest = math.MaxInt
+	var planned bitset.Set
+	consider := func(target *placement.Node) {
+		if target.Pods < x.fewest && x.plan.KeepsZonesEven(target) && x.roomOn(x.node(target), target.Pods) > 0 {
+			x.fewest = target.Pods
+		}
+	}
+	for i := range x.plan.Warm { // only the plan counts the pods of this turn
+		planned.Add(x.plan.Warm[i].Index)
+		consider(&x.plan.Warm[i])
+	}
+	for n := range s.cluster.nodes.eachOf(x.withRoom.all, x.withRoom.all, planned) {
+		if x.fewest == 0 {
+			break
+		}
+		if !n.Coming {
+			consider(&placement.Node{Index: n.index, Zone: n.zoneNumber, Pods: x.group.revision.podsOn(n)})
+		}
+	}
+	return x.fewest
 }
 
 // chooseCold returns a node to pull the images to, or nil.
@@ -268,15 +313,16 @@ func (x *targets) node(target *placement.Node) *node {
 func (x *targets) take(target *placement.Node) {
 	x.snapshot.send(x.group, x.node(target))
 	x.plan.Take(target, x.snapshot.prices.now)
+	x.fewest = -1
 }
 
-// preferredNodes lists warm nodes with room, as many as one affinity term may name.
+// preferredNodes lists the warm nodes that may get another pod, as many as one affinity term may name.
 func (x *targets) preferredNodes() []core.NodeID {
 	if x.preferred != nil {
 		return x.preferred
 	}
 	for i := 0; i < len(x.plan.Warm) && len(x.preferred) < maxPreferred; i++ {
-		if n := &x.plan.Warm[i]; (!n.LastResort || n.Pods > 0) && (n.Room > 0 || len(x.plan.Warm)-i <= maxPreferred) {
+		if n := &x.plan.Warm[i]; (!n.LastResort || n.Pods > 0) && n.Pods < x.mostPerNode && (n.Room > 0 || len(x.plan.Warm)-i <= maxPreferred) {
 			x.preferred = append(x.preferred, x.node(n).ID)
 		}
 	}

@@ -65,7 +65,7 @@ func decodeRecord(line []byte) (Record, error) {
 	if len(line) > maxTraceLine {
 		return r, fmt.Errorf("line of %d bytes is longer than %d", len(line), maxTraceLine)
 	}
-	dec := json.NewDecoder(bytes.NewReader(line))
+	dec := json.NewDecoder(bytes.NewReader(withoutRetiredFields(line)))
 	dec.DisallowUnknownFields()
 	if err := dec.Decode(&r); err != nil {
 		return r, err

@@ -131,7 +131,7 @@ func (t *turn) findTargets(c *candidate, pods int) {
 		c.targetMemory = &targets{}
 	}
 	c.targets = c.targetMemory
-	c.packing = t.rules.packingOf(c.group)
+	c.packing = t.cluster.packingOf(c.group)
 	throttled := c.throttledNodes
 	if len(throttled) > 0 && t.cluster.coversPool(c.group, throttled) {
 		throttled = nil // the plan is for when the quota is back
@@ -258,7 +258,7 @@ func (t *turn) release(c *candidate, n int, reason core.Reason) {
 		c.placed++
 		c.targets.take(c.next)
 		r.Unpacked = c.unpacked
-		r.Lasting = r.Lasting || (c.packing.Lasting && !c.unpacked && c.packing.Concentrates(c.next.Pods))
+		r.Concentrates = r.Concentrates || (!c.unpacked && c.packing.Concentrates(c.next.Pods))
 	case c.group.Pinned:
 		r.Pods = append(r.Pods, ids(c.heldNodes.next)...)
 		c.heldNodes.removeNext()
@@ -318,6 +318,7 @@ func (t *turn) releaseIndex(c *candidate, reason core.Reason) int {
 	}
 	next.Node = c.targets.node(c.next).ID
 	next.Only = c.nominatesNext()
+	next.Rank = c.group.rankBeside(c.next.Pods)
 	if i, known := c.releaseTo[c.next.Index]; known && sameNaming(&t.decision.Releases[i]) && t.decision.Releases[i].Only == next.Only {
 		return i
 	}

@@ -16,13 +16,6 @@ func (l *Ledger) Available(now time.Time, class core.Class, d Demand) core.Units
 	return l.freeByLastProbe(now, class, d)
 }
 
-// AvailableAfterWait returns what a class may spend once it has waited. The margin for others is gone by then.
-func (l *Ledger) AvailableAfterWait(now time.Time, class core.Class) core.Units {
-	waited := *l
-	waited.wait = wait{since: now.Add(-firstBackOff)}
-	return waited.Available(now, class, Demand{})
-}
-
 // LeftByLastProbe returns what the last probe result leaves after this cluster's pulls, even if nothing may be granted on it.
 // A restart drops the claims of pulls that have ended, but the spend log still has their units. Both count the same pulls, so
 // the larger sum applies. The log's bucket that contains the probe is left out, because the result may include its pulls.

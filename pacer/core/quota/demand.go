@@ -36,9 +36,6 @@ func (l *Ledger) Asked(now time.Time, waiting bool) {
 // Granted notes that something that had waited was released.
 func (l *Ledger) Granted(now time.Time) { l.wait.grantedAt = now }
 
-// GrantedAt returns when something that had waited was last released. Zero: never.
-func (l *Ledger) GrantedAt() time.Time { return l.wait.grantedAt }
-
 // keepsMargin reports whether the margin for others is kept, which it is until a pod has waited for firstBackOff.
 func (l *Ledger) keepsMargin(now time.Time) bool {
 	return l.wait.since.IsZero() || now.Sub(l.wait.stuckSince()) < firstBackOff

@@ -1,4 +1,4 @@
-// Package evictions remembers how often the pods of each workload were evicted, and whether that helped. It says when
+// Package evictions remembers how often the pods of each workload were evicted, and says when
 // evictions have to stop. It does not choose pods, and knows nothing of nodes or registries.
 package evictions
 
@@ -20,8 +20,8 @@ const (
 	MaxWorkloads = 2000
 )
 
-// Limit returns how many evictions a workload with that many pods may have. That lets each pod move to its image once, and be
-// spread again once. The smallest workloads get a few more, because a single successor that misses the webhook would use up theirs.
+// Limit returns how many evictions a workload with that many pods may have. That lets each pod retry its pull once, and move
+// to its image once. The smallest workloads get a few more, because a single successor that misses the webhook would use up theirs.
 func Limit(pods int) int { return max(2*pods, 6) }
 
 // Record is what is remembered of one workload.
@@ -36,8 +36,7 @@ type Record struct {
 	// Earlier has how many of them were asked in each period before that of Last, the latest period first.
 	Earlier [Window / Period]int `json:"earlier,omitzero"`
 	// Pods is the largest size of the workload in that time. Evicted pods are missing for a while, which must not lower the limit.
-	Pods        int         `json:"pods"`
-	Rebalancing Rebalancing `json:"rebalancing,omitzero"`
+	Pods int `json:"pods"`
 }
 
 func (r Record) expired(now time.Time) bool { return now.Sub(r.Last) >= Window }
@@ -50,7 +49,7 @@ func (r Record) endOfEarlier(i int) time.Time {
 // at returns the record without the requests that no longer count.
 func (r Record) at(now time.Time) Record {
 	if r.expired(now) {
-		return Record{Workload: r.Workload, First: now, Last: now, Rebalancing: r.Rebalancing}
+		return Record{Workload: r.Workload, First: now, Last: now}
 	}
 	for i, count := range slices.Backward(r.Earlier[:]) {
 		if count == 0 {
@@ -145,22 +144,9 @@ func (h History) LimitedUntil(now time.Time, q Request, planned []string) time.T
 	return time.Time{}
 }
 
-// SetRebalancing replaces that part of a workload's record, if it has one.
-func (h History) SetRebalancing(workload string, next Rebalancing) {
-	if r, known := h[workload]; known {
-		r.Rebalancing = next
-		h[workload] = r
-	}
-}
-
-// Prune drops the records that stop no eviction any more. A full history also forgets failed rebalancing, so that old failures
-// cannot keep other workloads from being helped.
+// Prune drops the records that stop no eviction any more.
 func (h History) Prune(now time.Time) {
-	full := len(h) >= MaxWorkloads
-	maps.DeleteFunc(h, func(_ string, r Record) bool {
-		succeeded := r.Rebalancing.Pod == "" && r.Rebalancing.Failures == 0
-		return r.expired(now) && (succeeded || full)
-	})
+	maps.DeleteFunc(h, func(_ string, r Record) bool { return r.expired(now) })
 }
 
 // Sorted returns the records by workload.

@@ -2,6 +2,7 @@
 package lost
 
 import (
+	"iter"
 	"maps"
 	"time"
 
@@ -57,6 +58,15 @@ func (r *Runs[N]) Has(use Use, node N) bool {
 	}
 	_, ran := known.nodes[node]
 	return ran
+}
+
+// Nodes yields the nodes on which a workload has run an image, in no order.
+func (r *Runs[N]) Nodes(use Use) iter.Seq[N] {
+	var nodes map[N]struct{}
+	if known := r.byUse[use]; known != nil {
+		nodes = known.nodes
+	}
+	return maps.Keys(nodes)
 }
 
 // Sweep forgets the nodes that no longer have an image, and the workloads that have had no pod for [KeptFor].

@@ -1,7 +1,7 @@
 // Package placement decides how many pods of a workload may share a node, and which node the next pod or image goes to.
 //
 // [Packing] prices the sharing of nodes. A [Plan] says how many nodes pull for a workload. [Plan.Choose] picks every node, for
-// releases, repairs, rescues, rebalancing and pre-pulls. As in kube-scheduler, callers differ only in their filters.
+// releases, repairs, rescues and pre-pulls. As in kube-scheduler, callers differ only in their filters.
 package placement
 
 import (

@@ -1,6 +1,6 @@
 // Package supply estimates what an account of a registry will serve, and how long pods would wait for it.
 //
-// Placement, evictions and rebalancing know an account's health only from its [Estimate]. The package reserves nothing: the
+// Placement and evictions know an account's health only from its [Estimate]. The package reserves nothing: the
 // engine's constraints do that in the ledger.
 package supply
 
@@ -153,14 +153,6 @@ func (e *Estimate) WaitAfter429(at time.Time) time.Duration {
 	return shortestUnknownWait
 }
 
-// IsOnlyBusy reports whether a registry that states no quota is up, and still serves some pulls. Its failures then come from a
-// burst or by chance, and the kubelet's next few attempts usually outlast them.
-func (e *Estimate) IsOnlyBusy() bool {
-	ev := &e.evidence
-	servedLately := ev.Now.Sub(ev.History.servedAt) <= time.Minute
-	return !e.hasQuota && e.State != Down && (servedLately || ev.PullingNodes > 0)
-}
-
 // unitsLeft returns what remains of the quota. While a probe is due, the last result tells.
 func (e *Estimate) unitsLeft() core.Units {
 	switch ledger, now := e.evidence.Ledger, e.evidence.Now; {
@@ -206,13 +198,13 @@ func (e *Estimate) waitForSlots(pulls int) time.Duration {
 	return time.Duration(queue) * ev.Learner.PerPull()
 }
 
-// A shortage that is only forecast may not come, so it counts for little, and justifies no lasting packing.
+// A shortage that is only forecast may not come, so it counts for little, and justifies no more than a sound spread.
 const (
-	// forecastPastHalf justifies only packing that need not be undone.
+	// forecastPastHalf does not justify that pods which prefer to be apart share a node.
 	forecastPastHalf = 30 * time.Second
-	// forecastInSeries does not justify that most of a rollout shares one node, or that pods which prefer to be apart share any.
+	// forecastInSeries does.
 	forecastInSeries = 90 * time.Second
-	// LongestForecast applies to a series past half of the quota. It justifies either of the two, but not both.
+	// LongestForecast applies to a series past half of the quota.
 	LongestForecast = shortestUnknownWait
 )
 
