@@ -7,7 +7,7 @@ while read -r namespace name; do
   kubectl delete pod "$name" -n "$namespace" --wait=false --ignore-not-found </dev/null
 done
 
-# 2. What is held goes: the gate of pods, the taint of nodes, the suspension of Jobs, and the notes on them.
+# 2. What is held goes: the gate of pods, the taint of nodes, and the notes on them.
 # Removing the notes from a running pod also wakes the controller that wants to delete it.
 notes='"pullpace.dev/seen":null,"pullpace.dev/hold-until":null,"pullpace.dev/release":null,"pullpace.dev/saved":null,"pullpace.dev/quote":null,"pullpace.dev/wave":null,"pullpace.dev/paused":null,"pullpace.dev/override":null,"pullpace.dev/hold-reason":null,"pullpace.dev/deletion":null,"pullpace.dev/upgrade":null,"pullpace.dev/cordoned":null,"pullpace.dev/prepare":null'
 clean='"metadata":{"labels":{"pullpace.dev/held":null,"pullpace.dev/failing":null},"annotations":{'$notes'}}'
@@ -16,9 +16,6 @@ held() { # namespaces and names of what carries the label
 }
 held pods | while read -r namespace name; do
   kubectl patch pod "$name" -n "$namespace" --type=strategic -p '{'"$clean"',"spec":{"schedulingGates":[{"$patch":"delete","name":"pullpace.dev/budget"}]}}' </dev/null
-done
-held jobs | while read -r namespace name; do
-  kubectl patch job "$name" -n "$namespace" --type=merge -p '{'"$clean"',"spec":{"suspend":false}}' </dev/null
 done
 kubectl get nodes -o go-template='{{range .items}}{{$name := .metadata.name}}{{range .spec.taints}}{{if eq .key "pullpace.dev/held"}}{{$name}}{{"\n"}}{{end}}{{end}}{{end}}' |
 while read -r name; do

@@ -4,11 +4,9 @@ import (
 	"fmt"
 	"maps"
 	"testing"
-	"time"
 
 	admissionv1 "k8s.io/api/admissionregistration/v1"
 	appsv1 "k8s.io/api/apps/v1"
-	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -86,7 +84,7 @@ func TestUpdatesThatPaceMayMake(t *testing.T) {
 func updates(t *testing.T) map[string]update {
 	t.Helper()
 	all := podUpdates()
-	for _, more := range []map[string]update{deploymentUpdates(), jobUpdates(), nodeUpdates(), customUpdates(t), webhookUpdates(t)} {
+	for _, more := range []map[string]update{deploymentUpdates(), nodeUpdates(), customUpdates(t), webhookUpdates(t)} {
 		maps.Copy(all, more)
 	}
 	return all
@@ -224,20 +222,6 @@ func deploymentUpdates() map[string]update {
 	}
 }
 
-func jobUpdates() map[string]update {
-	type job = *batchv1.Job
-	lengthen := func(j job) { gate.Lengthen(j, shop.Start, shop.Start.Add(time.Hour)) }
-	suspend := func(j job) { gate.Suspend(j, shop.Start, time.Hour) }
-	return map[string]update{
-		"Job resumed":            change(bothAnywhere, shop.Job(1, suspend), lift),
-		"hold of a Job ended":    change(controllerAnywhere, shop.Job(1, lengthen), func(j job) { gate.EndHolds(j, shop.Start.Add(time.Minute)) }),
-		"Job given more time":    change(controllerOptedIn, shop.Job(1), lengthen),
-		"Job suspended":          change(nobody, shop.Job(1), suspend),
-		"Job of a user resumed":  change(nobody, shop.Job(1, func(j job) { j.Spec.Suspend = new(true) }), func(j job) { j.Spec.Suspend = new(false) }),
-		"parallelism of the Job": change(nobody, shop.Job(1, lengthen), func(j job) { j.Spec.Parallelism = new(int32(9)) }),
-	}
-}
-
 func nodeUpdates() map[string]update {
 	type node = *corev1.Node
 	taint := func(key string, effect corev1.TaintEffect) func(node) {
@@ -326,7 +310,7 @@ func webhookUpdates(t *testing.T) map[string]update {
 func TestUnknownFieldsAreProtected(t *testing.T) {
 	t.Parallel()
 	all := policies(t)
-	for _, kind := range []string{"v1, kind: Pod", "v1, kind: Node", "apps/v1, kind: Deployment", "apps/v1, kind: ReplicaSet", "batch/v1, kind: Job"} {
+	for _, kind := range []string{"v1, kind: Pod", "v1, kind: Node", "apps/v1, kind: Deployment", "apps/v1, kind: ReplicaSet"} {
 		old := parse[unstructured.Unstructured](t, "{apiVersion: "+kind+", metadata: {namespace: shop, name: web}}")
 		for _, path := range [][]string{{"later"}, {"metadata", "later"}, {"spec", "later"}, {"status", "later"}} {
 			next := old.DeepCopy()

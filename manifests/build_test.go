@@ -164,7 +164,7 @@ func TestControllerWritesLittle(t *testing.T) {
 	got := writes(t, "pacer")
 	want := []string{
 		"create events", "create subjectaccessreviews", "create tokenreviews",
-		"patch deployments", "patch events", "patch jobs", "patch mutatingwebhookconfigurations", "patch pacepolicies/status", "patch pods", "patch pods/status",
+		"patch deployments", "patch events", "patch mutatingwebhookconfigurations", "patch pacepolicies/status", "patch pods", "patch pods/status",
 		"patch pullbudgets/status", "patch replicasets",
 		"pullpace-system create configmaps", "pullpace-system create daemonsets", "pullpace-system create deployments",
 		"pullpace-system create leases", "pullpace-system create pods", "pullpace-system create secrets",
@@ -183,7 +183,7 @@ func TestControllerWritesLittle(t *testing.T) {
 func TestFailsafeWritesLess(t *testing.T) {
 	t.Parallel()
 	want := []string{
-		"create events", "patch deployments", "patch events", "patch jobs", "patch nodes", "patch pods", "patch pods/status",
+		"create events", "patch deployments", "patch events", "patch nodes", "patch pods", "patch pods/status",
 		"pullpace-system create leases", "pullpace-system update leases",
 	}
 	if diff := cmp.Diff(want, writes(t, "pacer-failsafe")); diff != "" {

@@ -40,7 +40,7 @@ egress:
   authorities: ""
 
 # With false, Pace only pulls first, and lacks the webhooks and permissions that this does not use. In an existing installation,
-# first set policy.pullFirst.only, and wait until no Deployment, Job or node is held.
+# first set policy.pullFirst.only, and wait until no Deployment or node is held.
 pacing: true
 # The permission to evict pods. Pace replaces pods whose pull was throttled, and never evicts a running pod.
 evictions: true

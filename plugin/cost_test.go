@@ -113,6 +113,26 @@ func TestCostOfFile(t *testing.T) {
 	h.expect(h.run("cost", "deploy/api", "-f", "api.yaml"), ExitUsage, "a workload or a file")
 }
 
+func TestCostSaysThatAJobWithADeadlineIsNotHeld(t *testing.T) {
+	t.Parallel()
+	const pods = "template: {spec: {restartPolicy: Never, containers: [{name: app, image: acme/fresh}]}}"
+	for manifest, want := range map[string]string{
+		"kind: Job\nspec: {" + pods + "}":                                                                           "",
+		"kind: Job\nspec: {activeDeadlineSeconds: 600, " + pods + "}":                                               "Excluded",
+		"kind: CronJob\nspec: {schedule: '@daily', jobTemplate: {spec: {activeDeadlineSeconds: 40, " + pods + "}}}": "Excluded",
+	} {
+		h := newHarness(t, interceptor.Funcs{}, pacedCluster(budget(0), node("a", 0))...)
+		h.env.ReadFile = func(string) ([]byte, error) {
+			return []byte("apiVersion: batch/v1\nmetadata: {name: seed}\n" + manifest), nil
+		}
+		h.expect(h.run("cost", "-f", "job.yaml", "-o", "json"), ExitHold)
+		var cost view.Cost
+		if err := json.Unmarshal([]byte(h.out.String()), &cost); err != nil || cost.NotHeld != want {
+			t.Errorf("%s: notHeld is %q, %v; want %q", manifest, cost.NotHeld, err, want)
+		}
+	}
+}
+
 // Waiting pods know when they start. The price of their workload names the same time: it does not queue behind its own
 // pods.
 func TestCostOfWhatIsHeld(t *testing.T) {

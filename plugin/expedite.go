@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
-	batchv1 "k8s.io/api/batch/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -119,7 +118,6 @@ func (o *releaseOptions) releaseOne(ctx context.Context, t cluster.Target) error
 		}
 		return err
 	}
-	job, isJob := obj.(*batchv1.Job)
 	switch {
 	case t.Kind == cluster.Rollout:
 		return fmt.Errorf("%s: %s. Nothing was changed", t, skipStepHint(t, obj.GetNamespace()))
@@ -128,7 +126,7 @@ func (o *releaseOptions) releaseOne(ctx context.Context, t cluster.Target) error
 			return err
 		}
 		return o.releasePods(ctx, obj.GetNamespace(), t.String())
-	case rollsOut(t.Kind), isJob && !gate.Suspended(job): // its pods are held one by one
+	case rollsOut(t.Kind), t.Kind == cluster.Job: // its pods are held one by one
 		return o.releasePods(ctx, obj.GetNamespace(), t.String())
 	}
 	return o.releaseObject(ctx, t, obj)
@@ -221,19 +219,17 @@ func (o *releaseOptions) releaseAll(ctx context.Context) error {
 	return cli.Show(o.Session, o.Output, o.Result, view.OrderPage)
 }
 
-// heldGroups returns held nodes, Jobs and steps of Argo Rollouts. If the controller works, it also returns the owners of
+// heldGroups returns held nodes and steps of Argo Rollouts. If the controller works, it also returns the owners of
 // gated and kept pods: the controller then releases those pods.
 func (o *releaseOptions) heldGroups(ctx context.Context) ([]view.HeldGroup, error) {
 	c := o.Cluster.Client
 	nodes, nodesErr := cluster.HeldNodes(ctx, c)
-	jobs, jobsErr := cluster.HeldJobs(ctx, c, "")
 	steps, stepsErr := cluster.HeldSteps(ctx, c, "")
 	pods, err := holds.KeptAndGatedPods(ctx, c, "")
-	if err := cmp.Or(o.skipForbidden("held nodes", nodesErr), o.skipForbidden("held jobs", jobsErr), o.skipForbidden("steps of rollouts that wait", stepsErr), err); err != nil {
+	if err := cmp.Or(o.skipForbidden("held nodes", nodesErr), o.skipForbidden("steps of rollouts that wait", stepsErr), err); err != nil {
 		return nil, err
 	}
 	groups := view.Each(nodes, func(n view.HeldNode) view.HeldGroup { return view.HeldGroup{Workload: "node/" + n.Name} })
-	groups = append(groups, view.Each(jobs, func(j batchv1.Job) view.HeldGroup { return cluster.JobGroup(&j) })...)
 	for _, s := range steps {
 		switch t, _ := cluster.ParseTarget(s.Workload); {
 		case s.Step == workload.StepHealth: // this step waits for its pods to pull, not for Pace

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
-	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -157,11 +156,8 @@ func endHold(obj client.Object) {
 // stillHeldError says what is left to do if the user's own write is rejected too.
 func stillHeldError(t cluster.Target, obj client.Object, cause error) error {
 	remedy := "Ask the owner of that policy or role to allow the update"
-	switch obj.(type) {
-	case *corev1.Pod:
+	if _, isPod := obj.(*corev1.Pod); isPod {
 		remedy += ", or delete the pod and create it again: " + shell.Command("kubectl delete pod %s -n %s", obj.GetName(), obj.GetNamespace())
-	case *batchv1.Job:
-		remedy += ", or create the Job again"
 	}
 	return fmt.Errorf("%s is still held, because the API server rejected your update: %w. %s", t, cause, remedy)
 }

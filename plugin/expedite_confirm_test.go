@@ -36,15 +36,15 @@ func withObedientController(hooks interceptor.Funcs) interceptor.Funcs {
 
 func TestExpediteNowReleasesWhatTheControllerDoesNot(t *testing.T) {
 	t.Parallel()
-	for _, target := range []string{"deploy/api", "pod/api-1", "node/worker", "job/seed", "--all"} {
+	for _, target := range []string{"deploy/api", "pod/api-1", "node/worker", "job/plain", "--all"} {
 		t.Run(target, func(t *testing.T) {
 			t.Parallel()
-			h := newHarness(t, asKim(), pacedCluster(heldPod("api-1", "api"), taintedNode(), heldJob("seed"))...)
+			h := newHarness(t, asKim(), pacedCluster(heldPod("api-1", "api"), taintedNode(), namedJob("plain"), jobPod())...)
 			h.expect(h.run("expedite", target, "--now", "--reason", "stuck"), ExitOK, "released", "with your permissions")
 			for names, obj := range map[string]client.Object{
 				"deploy/api pod/api-1 --all": read(h, heldPod("api-1", "api")),
 				"node/worker --all":          read(h, taintedNode()),
-				"job/seed --all":             read(h, heldJob("seed")),
+				"job/plain --all":            read(h, jobPod()),
 			} {
 				if isTarget := strings.Contains(names, target); gate.Blocks(obj) == isTarget {
 					t.Errorf("%s is held: %v", gate.Name(obj), gate.Blocks(obj))

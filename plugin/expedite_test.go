@@ -157,18 +157,6 @@ func TestReleaseSaysWhenItStarts(t *testing.T) {
 	}
 }
 
-// heldJob returns a Job of three pods that Pace has suspended.
-func heldJob(name string) *batchv1.Job {
-	j := &batchv1.Job{
-		TypeMeta:   metav1.TypeMeta{APIVersion: "batch/v1", Kind: "Job"},
-		ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: name, UID: "job", CreationTimestamp: metav1.NewTime(now.Add(-20 * time.Minute))},
-	}
-	j.Spec.Parallelism = new(int32(3))
-	gate.Suspend(j, now, time.Hour)
-	j.Annotations[v1alpha1.AnnotationHoldReason] = "WaitingForBudget: 3 pods like this: 3 units needed"
-	return j
-}
-
 // jobPod returns a held pod of Job "plain".
 func jobPod() *corev1.Pod {
 	p := heldPod("plain-1", "plain")
@@ -176,46 +164,40 @@ func jobPod() *corev1.Pod {
 	return p
 }
 
-// freeJob returns a Job that Pace does not hold.
-func freeJob(name string) *batchv1.Job {
+func namedJob(name string) *batchv1.Job {
 	return &batchv1.Job{TypeMeta: metav1.TypeMeta{APIVersion: "batch/v1", Kind: "Job"}, ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: name, UID: "plain"}}
 }
 
 func TestHeldJobsAreShown(t *testing.T) {
 	t.Parallel()
-	h := newHarness(t, interceptor.Funcs{}, pacedCluster(budget(0), heldJob("seed"), jobPod(), freeJob("plain"), freeJob("idle"))...)
-	h.expect(h.run("status"), ExitOK, "Pace is holding 4 pods.", "job/seed", "job/plain", "WaitingForBudget", "3 units needed")
-	h.expect(h.run("explain", "job/seed"), ExitOK, "HELD 20m", "WaitingForBudget", "3 units needed", "3 pods", "15:10:00", "docker.io/anonymous: 0 (probed")
+	h := newHarness(t, interceptor.Funcs{}, pacedCluster(budget(0), jobPod(), namedJob("plain"), namedJob("idle"))...)
+	h.expect(h.run("status"), ExitOK, "Pace is holding 1 pod.", "job/plain", "WaitingForBudget")
 	h.expect(h.run("explain", "job/plain"), ExitOK, "HELD", "1 pod")
-	h.expect(h.run("explain", "job/idle"), ExitOK, "NOT HELD")
-	unsaid := heldJob("seed")
-	delete(unsaid.Annotations, v1alpha1.AnnotationHoldReason)
-	h = newHarness(t, interceptor.Funcs{}, pacedCluster(budget(0), unsaid)...)
-	h.expect(h.run("explain", "job/seed"), ExitOK, "HELD", "waiting for Pace to admit its image pulls")
+	h.expect(h.run("explain", "job/idle"), ExitOK, "NOT HELD", "none of its pods is held")
+}
+
+func TestAJobWithADeadlineIsNotHeld(t *testing.T) {
+	t.Parallel()
+	job := namedJob("timed")
+	job.Spec.ActiveDeadlineSeconds = new(int64(600))
+	h := newHarness(t, asKim(), pacedCluster(budget(0), job)...)
+	h.expect(h.run("explain", "job/timed"), ExitOK, "NOT HELD", "Excluded", "activeDeadlineSeconds")
+	h.expect(h.run("expedite", "job/timed", "--reason", "cannot wait"), ExitError, "job/timed is not held")
 }
 
 func TestReleaseOfAJobAsksTheController(t *testing.T) {
 	t.Parallel()
-	h := newHarness(t, asKim(), pacedCluster(heldJob("seed"), jobPod(), freeJob("plain"), freeJob("idle"))...)
+	h := newHarness(t, asKim(), pacedCluster(jobPod(), namedJob("plain"), namedJob("idle"))...)
 	order := v1alpha1.Order{By: "kim", Reason: "cannot wait", At: now}
-	for _, job := range []*batchv1.Job{heldJob("seed"), freeJob("plain")} {
-		h.expect(h.run("release", "job/"+job.Name, "--reason", "cannot wait"), ExitOK, "job/"+job.Name+" in shop first in line")
-		wantOrder(t, read(h, job), v1alpha1.AnnotationOverride, order)
-	}
-	if !gate.Suspended(read(h, heldJob("seed"))) {
-		t.Error("a Job is the controller's to resume while it works")
-	}
+	h.expect(h.run("release", "job/plain", "--reason", "cannot wait"), ExitOK, "job/plain in shop first in line")
+	wantOrder(t, read(h, namedJob("plain")), v1alpha1.AnnotationOverride, order)
 	h.expect(h.run("release", "job/idle", "--reason", "cannot wait"), ExitError, "job/idle is not held")
-	h.expect(h.run("release", "--all", "--reason", "incident"), ExitOK, "job/seed in shop first in line", "pod/plain-1 in shop first in line")
+	h.expect(h.run("release", "--all", "--reason", "incident"), ExitOK, "pod/plain-1 in shop first in line")
 }
 
 func TestReleaseNowOfAJobWithoutController(t *testing.T) {
 	t.Parallel()
-	h := newHarness(t, asKim(), heldJob("seed"), jobPod(), freeJob("plain"))
-	h.expect(h.run("release", "job/seed", "--now", "--reason", "dead"), ExitOK, "job/seed in shop released")
-	if j := read(h, heldJob("seed")); *j.Spec.Suspend || j.Labels[v1alpha1.LabelHeld] != "" || j.Annotations[v1alpha1.AnnotationSaved] != "" {
-		t.Errorf("suspend %v, labels %v, annotations %v: want it free", *j.Spec.Suspend, j.Labels, j.Annotations)
-	}
+	h := newHarness(t, asKim(), jobPod(), namedJob("plain"))
 	h.expect(h.run("release", "job/plain", "--now", "--reason", "dead"), ExitOK, "pod/plain-1 in shop released")
 	if gate.Gated(read(h, jobPod())) {
 		t.Error("the pod of a Job without a deadline is held still")

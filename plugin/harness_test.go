@@ -89,6 +89,7 @@ func quoteFor(ctx context.Context, plain client.Client, pod *corev1.Pod, ask v1a
 	rules, err := ruleset.NewRules(budgets.Items, policies.Items)
 	template := &corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: pod.Labels}, Spec: pod.Spec}
 	priced := ruleset.Template{Namespace: ns, Pods: template, Owner: workload.Owner{Kind: ask.Kind, Namespace: pod.Namespace, Name: ask.Name}, EachNode: ask.Kind == "DaemonSet"}
+	priced.Deadline = time.Duration(ask.DeadlineSeconds) * time.Second
 	if ask.Strategy != nil {
 		priced.Deployment = &appsv1.Deployment{Spec: appsv1.DeploymentSpec{Strategy: *ask.Strategy}}
 	}

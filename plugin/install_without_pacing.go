@@ -5,10 +5,8 @@ import (
 	"fmt"
 
 	appsv1 "k8s.io/api/apps/v1"
-	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
-	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
@@ -43,7 +41,7 @@ func (o *installOptions) checkNothingNeedsPacing(ctx context.Context, c *cluster
 	return fmt.Errorf("%s is held, and Pace could not release it without pacing; nothing was changed. Run `%s install --pull-first-only`, and repeat this command when that hold has ended", held, o.s.Program())
 }
 
-// firstHeldBesidesPods names a Deployment, a Job or a node that Pace holds, or nothing.
+// firstHeldBesidesPods names a Deployment or a node that Pace holds, or nothing.
 func firstHeldBesidesPods(ctx context.Context, c client.Reader) (string, error) {
 	var nodes corev1.NodeList
 	if err := c.List(ctx, &nodes); err != nil {
@@ -54,13 +52,12 @@ func firstHeldBesidesPods(ctx context.Context, c client.Reader) (string, error) 
 			return "node " + nodes.Items[i].Name, nil
 		}
 	}
-	for kind, list := range map[string]client.ObjectList{"Deployment": &appsv1.DeploymentList{}, "Job": &batchv1.JobList{}} {
-		if err := c.List(ctx, list, client.HasLabels{v1alpha1.LabelHeld}); err != nil {
-			return "", fmt.Errorf("listing held %ss: %w", kind, err)
-		}
-		if items, _ := meta.ExtractList(list); len(items) > 0 { // fails only if list is no list
-			return kind + " " + client.ObjectKeyFromObject(items[0].(client.Object)).String(), nil
-		}
+	var deployments appsv1.DeploymentList
+	if err := c.List(ctx, &deployments, client.HasLabels{v1alpha1.LabelHeld}); err != nil {
+		return "", fmt.Errorf("listing held Deployments: %w", err)
+	}
+	if len(deployments.Items) > 0 {
+		return "Deployment " + client.ObjectKeyFromObject(&deployments.Items[0]).String(), nil
 	}
 	return "", nil
 }

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
-	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -125,7 +124,6 @@ func (o *modeOptions) findEndingHolds(ctx context.Context) (endingHolds, error) 
 		{name: "paused NodePools", stays: slices.ContainsFunc(after, pausesDisruption), add: search.addNodePools},
 		{name: "held pods", add: search.addKeptPods},
 		{name: "held pods", add: search.addPods},
-		{name: "held Jobs", add: search.addJobs},
 		{name: "overridden Deployments", add: search.addDeployments},
 	} {
 		if kind.stays {
@@ -214,16 +212,6 @@ func (s *holdSearch) addPods(ctx context.Context) error {
 	return err
 }
 
-func (s *holdSearch) addJobs(ctx context.Context) error {
-	jobs, err := cluster.HeldJobs(ctx, s.c, "")
-	for i := range jobs {
-		if j := &jobs[i]; !s.stays(j.Namespace, j.Spec.Template.Labels) {
-			s.add(j, &s.found.counts.Jobs)
-		}
-	}
-	return err
-}
-
 func (s *holdSearch) addDeployments(ctx context.Context) error {
 	deployments, err := cluster.List[appsv1.Deployment](ctx, s.c, "deployments", &appsv1.DeploymentList{}, nil, client.HasLabels{v1alpha1.LabelHeld})
 	for i := range deployments {
@@ -263,7 +251,7 @@ func endOneHold(ctx context.Context, c client.Client, obj client.Object, mark v1
 
 func describeHeld(obj client.Object) string {
 	switch obj.(type) {
-	case *corev1.Pod, *batchv1.Job, *appsv1.Deployment:
+	case *corev1.Pod, *appsv1.Deployment:
 		return gate.Name(obj) + " in " + obj.GetNamespace()
 	case *corev1.Node:
 		return gate.Name(obj)

@@ -298,16 +298,15 @@ func (o *uninstallOptions) leaveToController(ctx context.Context, deadline time.
 	})
 }
 
-// countHeld counts the pods and Jobs that the controller will release. It leaves out pods that somebody else holds too,
+// countHeld counts the pods that the controller will release. It leaves out pods that somebody else holds too,
 // that cannot be pulled, that wait for a kept pod, and that only bring images to nodes.
 func (o *uninstallOptions) countHeld(ctx context.Context) (int, error) {
 	pods, err := cluster.HeldPods(ctx, o.c, "")
-	jobs, noJobs := cluster.HeldJobs(ctx, o.c, "")
 	stuck := []string{string(core.ForeignGate), string(core.ReleaseRefused), string(core.ImageFailing), string(core.WaitingForOldPod)}
 	pods = slices.DeleteFunc(pods, func(p corev1.Pod) bool {
 		return gate.ForeignGate(&p) || inspect.OnlyPulls(&p) || slices.Contains(stuck, cluster.HoldOf(&p).Reason)
 	})
-	return len(pods) + len(jobs), cmp.Or(err, noJobs)
+	return len(pods), err
 }
 
 // resumePaused ends all pauses that people ordered: the controller releases nothing of what is paused.

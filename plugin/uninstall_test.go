@@ -261,13 +261,16 @@ func TestUninstallLeavesHeldPodsToAControllerThatWorks(t *testing.T) {
 	if err := h.client.Create(t.Context(), heartbeat(now)); err != nil {
 		t.Fatal(err)
 	}
-	looks := 0
+	waits, looks := false, 0
 	ticks := make(chan time.Time)
 	close(ticks)
 	h.client = interceptor.NewClient(h.client, interceptor.Funcs{List: func(ctx context.Context, c client.WithWatch, list client.ObjectList, opts ...client.ListOption) error {
-		if _, jobs := list.(*batchv1.JobList); jobs {
-			if looks++; looks == 2 || looks == 4 {
-				pod := heldPod(fmt.Sprint("api-", looks/2), "api")
+		if _, jobs := list.(*batchv1.JobList); jobs { // it looks for pauses just before it waits
+			waits = true
+		}
+		if _, pods := list.(*corev1.PodList); pods && waits {
+			if looks++; looks <= 2 {
+				pod := heldPod(fmt.Sprint("api-", looks), "api")
 				if err := c.Get(ctx, client.ObjectKeyFromObject(pod), pod); err != nil {
 					return err
 				}

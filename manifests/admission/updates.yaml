@@ -13,7 +13,6 @@ spec:
     resourceRules:
     - {apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [pods, pods/status, nodes, nodes/status]}
     - {apiGroups: [apps], apiVersions: [v1], operations: [UPDATE], resources: [deployments, replicasets]}
-    - {apiGroups: [batch], apiVersions: [v1], operations: [UPDATE], resources: [jobs]}
     - {apiGroups: [admissionregistration.k8s.io], apiVersions: [v1], operations: [UPDATE], resources: [mutatingwebhookconfigurations]}
     - {apiGroups: [karpenter.sh], apiVersions: ["*"], operations: [UPDATE], resources: [nodepools]}
     - {apiGroups: [argoproj.io], apiVersions: ["*"], operations: [UPDATE], resources: [rollouts/status]}
@@ -94,7 +93,7 @@ spec:
   # such exception, because their labels decide where the pods of all namespaces run.
   - name: mayBeStamped
     expression: >-
-      variables.releasesPod || variables.kind in ['Deployment', 'ReplicaSet', 'Job'] && variables.held &&
+      variables.releasesPod || variables.kind in ['Deployment', 'ReplicaSet'] && variables.held &&
       (size(variables.spec) > 0 || variables.oldLabels[?'pullpace.dev/held'] != variables.newLabels[?'pullpace.dev/held'] ||
       variables.oldAnnotations[?'pullpace.dev/saved'] != variables.newAnnotations[?'pullpace.dev/saved'])
   # Comparing tens of thousands of keys would exceed the API server's cost limit and so deny the release.
@@ -147,11 +146,6 @@ spec:
       variables.newSpec.strategy.type == variables.oldSpec.strategy.type &&
       variables.newSpec.strategy.all(s, s in ['type', 'rollingUpdate']) &&
       variables.newSpec.strategy.?rollingUpdate.orValue({}).all(r, r in ['maxUnavailable', 'maxSurge'])))
-  - message: "In the spec of a Job, Pace may change only activeDeadlineSeconds for a hold, and end a suspension."
-    expression: >-
-      variables.kind != 'Job' || variables.spec.all(k,
-      k == 'suspend' && variables.held && !variables.newSpec.?suspend.orValue(false) ||
-      k == 'activeDeadlineSeconds' && variables.byController && (variables.mayHold || variables.held))
   - message: "In the spec of a node, Pace may change only its own NoSchedule taint, and the failsafe may only remove it."
     expression: >-
       variables.kind != 'Node' || variables.spec.all(k, k == 'taints' &&
@@ -164,7 +158,7 @@ spec:
       [variables.oldSpec.?disruption.orValue({}), variables.newSpec.?disruption.orValue({})].all(d, d.all(f, f == 'budgets' ||
       variables.oldSpec.?disruption[?f] == variables.newSpec.?disruption[?f])))
   - message: "Pace may not change the spec of this kind."
-    expression: "variables.kind in ['Pod', 'Deployment', 'Job', 'Node', 'NodePool'] || size(variables.spec) == 0"
+    expression: "variables.kind in ['Pod', 'Deployment', 'Node', 'NodePool'] || size(variables.spec) == 0"
 
   # The failsafe uses pods/status only to remove labels and annotations.
   - message: "Only the controller may change the status of an object."

@@ -86,33 +86,6 @@ webhooks:
     expression: >-
       request.namespace != 'kube-system' && !oldObject.spec.?priorityClassName.orValue('').startsWith('system-') ||
       oldObject.metadata.?ownerReferences.orValue([]).exists(o, o.kind == 'DaemonSet')
-# Keeps the time that holds added to the deadline of a Job when somebody writes the deadline
-# again, as tools do that compare the cluster with Git. A Job that is created from a manifest
-# which was saved after such a hold gets its own deadline back.
-- name: jobs.pullpace.dev
-  admissionReviewVersions: [v1]
-  clientConfig:
-    service: {name: pacer, namespace: pullpace-system, path: /mutate-jobs, port: 443}
-  failurePolicy: Ignore
-  sideEffects: None
-  timeoutSeconds: 2
-  matchPolicy: Equivalent
-  reinvocationPolicy: Never
-  rules:
-  - apiGroups: [batch]
-    apiVersions: [v1]
-    operations: [CREATE, UPDATE]
-    resources: [jobs]
-    scope: Namespaced
-  namespaceSelector:
-    matchLabels: {pullpace.dev/pace: enabled}
-    matchExpressions:
-    - {key: kubernetes.io/metadata.name, operator: NotIn, values: [kube-system, pullpace-system]}
-  matchConditions:
-  - name: was-held
-    expression: "(request.operation == 'CREATE' ? object : oldObject).metadata.?annotations[?'pullpace.dev/saved'].hasValue()"
-  - name: other-deadline
-    expression: "request.operation == 'CREATE' || object.spec.?activeDeadlineSeconds != oldObject.spec.?activeDeadlineSeconds"
 # Makes a Deployment keep its old pods until held new ones are ready, by the write that
 # changes its template, and puts its fields back when the controller asks for it.
 - name: deployments.pullpace.dev
@@ -274,7 +247,6 @@ webhooks:
   - {apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods], scope: Namespaced}
   - {apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [nodes], scope: Cluster}
   - {apiGroups: [apps], apiVersions: [v1], operations: [UPDATE], resources: [deployments], scope: Namespaced}
-  - {apiGroups: [batch], apiVersions: [v1], operations: [UPDATE], resources: [jobs], scope: Namespaced}
   # Holds must end even after a namespace has opted out.
   namespaceSelector:
     matchExpressions:

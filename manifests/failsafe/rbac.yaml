@@ -9,7 +9,7 @@ kind: ClusterRole
 metadata:
   name: pacer-failsafe
 rules:
-# Take off our gate and our taint, resume what we suspended, put back the fields that
+# Take off our gate and our taint, and put back the fields that
 # we remembered. The admission policy pacer-updates denies other changes.
 - apiGroups: [""]
   resources: [pods]
@@ -20,9 +20,10 @@ rules:
 - apiGroups: [apps]
   resources: [deployments]
   verbs: [get, list, watch, patch]
+# Whether a Job survives the deletion of a held pod.
 - apiGroups: [batch]
   resources: [jobs]
-  verbs: [get, list, watch, patch]
+  verbs: [get]
 # Say so.
 - apiGroups: ["", events.k8s.io]
   resources: [events]

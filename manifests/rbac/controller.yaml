@@ -45,10 +45,10 @@ rules:
 - apiGroups: [karpenter.sh]
   resources: [nodepools, nodeclaims]
   verbs: [get, list, watch]
-# Give a Job the time back that its pods are held: its deadline runs meanwhile.
+# Whether a Job has a deadline, so that its pods must not be held.
 - apiGroups: [batch]
   resources: [jobs]
-  verbs: [get, list, watch, patch]
+  verbs: [get, list, watch]
 # Whether a cluster-autoscaler adds nodes, in whichever namespace it runs.
 - apiGroups: [""]
   resources: [configmaps]

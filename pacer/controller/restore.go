@@ -7,7 +7,6 @@ import (
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
-	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
@@ -32,15 +31,11 @@ import (
 // restoreAgain is how long a workload rests after the API server refused to change it.
 const restoreAgain = 10 * time.Second
 
-// upgradeTakes is how long replicas of an earlier version may still answer admission after a new one has begun to lead.
-const upgradeTakes = time.Minute
-
 // priceFunc quotes what it takes to start so many pods of a template now.
 type priceFunc func(ctx context.Context, template ruleset.Template, pods int) (v1alpha1.PodQuote, error)
 
 // restorer puts back the fields of Deployments that admission changed, when none of their pods is held any more.
-// It also gives Jobs the time back that their pods were held. What it needs to know is on the objects, so a new
-// leader goes on from there. Only the turn uses it.
+// What it needs to know is on the objects, so a new leader goes on from there. Only the turn uses it.
 type restorer struct {
 	client client.Client
 	events recorder.EventRecorder
@@ -56,8 +51,6 @@ type restorer struct {
 	spared map[workload.Owner]bool
 	// began has the time at which each rollout that reuses a ReplicaSet was first seen with no pod held.
 	began map[reuse]time.Time
-	// leadsSince is the time of the first turn.
-	leadsSince time.Time
 }
 
 // reuse identifies a rollout to a ReplicaSet that an earlier one made.
@@ -77,9 +70,8 @@ type fieldWrite struct {
 	err    error
 }
 
-// settle brings the fields of all Deployments and Jobs to what they should be now. It returns what follows from
-// refusals. Other writes that fail are tried again in a later turn.
-func (r *restorer) settle(ctx context.Context, now time.Time, tracker *tracking.Tracker, d engine.Decision) (events []engine.Event) {
+// settle brings the fields of all Deployments to what they should be now. Writes that fail are tried again in a later turn.
+func (r *restorer) settle(ctx context.Context, now time.Time, tracker *tracking.Tracker, d engine.Decision) {
 	// A slow webhook must not make the heartbeat stale. This is more than the 10 s that a webhook gets by default.
 	ctx, cancel := context.WithTimeout(ctx, heartbeat.Fresh/2)
 	defer cancel()
@@ -114,17 +106,6 @@ func (r *restorer) settle(ctx context.Context, now time.Time, tracker *tracking.
 			return patch(ctx, r.client, replicaSet, next)
 		})
 	}
-	r.leadsSince = cmp.Or(r.leadsSince, now)
-	for _, job := range tracker.DueJobs(now) {
-		if gate.Suspended(job.Job) && now.Sub(r.leadsSince) < upgradeTakes {
-			continue // the version that suspended the Job would not gate its pods
-		}
-		add(job.Job, func() error {
-			next := job.DeepCopy()
-			job.Settle(next, now)
-			return patch(ctx, r.client, job.Job, next)
-		})
-	}
 	workqueue.ParallelizeUntil(context.WithoutCancel(ctx), patchesInFlight, len(writes), func(i int) { writes[i].err = writes[i].write() })
 	r.resting = make(map[types.UID]*appsv1.Deployment, len(deployments))
 	for i, altered := range deployments {
@@ -140,11 +121,7 @@ func (r *restorer) settle(ctx context.Context, now time.Time, tracker *tracking.
 		if done.err == nil && isDeployment(done.object) {
 			r.suspensions.released(now, done.object)
 		}
-		if job, isJob := done.object.(*batchv1.Job); isJob && isRefusal(done.err) {
-			events = append(events, tracker.DeadlineStays(job)...)
-		}
 	}
-	return events
 }
 
 func isDeployment(object client.Object) bool {

@@ -206,7 +206,7 @@ func TestTheControllerStartsAnswersAndEnds(t *testing.T) {
 	}
 	client := &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots, ServerName: "pacer.pullpace-system.svc"}}}
 	review := `{"apiVersion":"admission.k8s.io/v1","kind":"AdmissionReview","request":{"uid":"1","object":{}}}`
-	for path, want := range map[string]int{"/mutate-pods": 200, "/mutate-jobs": 200, "/mutate-deployments": 200, "/mutate-orders": 200, "/warn-workloads": 200, workload.GatePath: 200, status.BudgetsPath: 405, "/": 404} {
+	for path, want := range map[string]int{"/mutate-pods": 200, "/mutate-deployments": 200, "/mutate-orders": 200, "/warn-workloads": 200, workload.GatePath: 200, status.BudgetsPath: 405, "/": 404} {
 		response, err := client.Post(fmt.Sprintf("https://127.0.0.1:%d%s", port, path), "application/json", strings.NewReader(review))
 		if err != nil {
 			t.Errorf("%s: %v", path, err)

@@ -233,7 +233,7 @@ func (t *Turn) take(ctx context.Context) (time.Time, error) {
 	acted.startEvictions(d)
 	d = t.engines.decideShadow(now, d, t.objects.policies)
 	t.prober.Ask(ctx, now, d.Probes, t.objects.budgetOf)
-	t.engines.observe(now, t.restorer.settle(ctx, now, t.objects.tracker, d)...)
+	t.restorer.settle(ctx, now, t.objects.tracker, d)
 	t.deletions.settle(ctx, now, held)
 	t.disruption.settle(ctx, now, t.objects, d, t.engines.acting.Price)
 	t.obstacles.update(ctx, now, t.engines.acting.Engine)

@@ -14,7 +14,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	dto "github.com/prometheus/client_model/go"
 	appsv1 "k8s.io/api/apps/v1"
-	batchv1 "k8s.io/api/batch/v1"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -108,7 +107,7 @@ func (b *bench) pass(d time.Duration, beats bool) (free []int) {
 // marked returns the names of the released objects and the Reason of each, sorted.
 func (b *bench) marked() (out []string) {
 	b.t.Helper()
-	for _, list := range []client.ObjectList{&corev1.PodList{}, &corev1.NodeList{}, &batchv1.JobList{}, &appsv1.DeploymentList{}} {
+	for _, list := range []client.ObjectList{&corev1.PodList{}, &corev1.NodeList{}, &appsv1.DeploymentList{}} {
 		if err := b.client.List(b.t.Context(), list); err != nil {
 			b.t.Fatal(err)
 		}
@@ -242,27 +241,23 @@ func TestAllKindsAreFreedAndFieldsComeLast(t *testing.T) {
 	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "node", UID: "node"}}
 	node.Spec.Taints = []corev1.Taint{{Key: v1alpha1.Taint, Effect: corev1.TaintEffectNoSchedule}, {Key: "theirs", Effect: corev1.TaintEffectNoSchedule}}
 	gate.MarkHeld(node, start.Add(time.Hour))
-	job := &batchv1.Job{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "job", UID: "job",
-		Annotations: map[string]string{v1alpha1.AnnotationSaved: gate.Saved{Suspend: new(false)}.String()}}}
-	job.Spec.Suspend = new(true)
-	gate.MarkHeld(job, start.Add(time.Hour))
 	quarter := intstr.FromString("25%")
 	d := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web", UID: "web",
 		Annotations: map[string]string{v1alpha1.AnnotationSaved: gate.Saved{MaxUnavailable: &quarter}.String()}}}
 	d.Spec.Strategy.RollingUpdate = &appsv1.RollingUpdateDeployment{MaxUnavailable: new(intstr.FromInt32(0))}
 	gate.MarkHeld(d, start.Add(time.Hour))
-	b := makeBench(t, node, job, d, pod(1, time.Hour), pod(2, time.Hour, foreign))
+	b := makeBench(t, node, d, pod(1, time.Hour), pod(2, time.Hour, foreign))
 	b.pass(10*time.Second, true)
 	b.pass(130*time.Second, false)
 	if diff := cmp.Diff([]string{"node Failsafe"}, b.marked()); diff != "" {
 		t.Errorf("first (-want +got):\n%s", diff)
 	}
 	b.pass(3*time.Minute, false)
-	want := []string{"job Failsafe", "node Failsafe", "pod-1 Failsafe", "pod-2 Failsafe", "web Failsafe"}
+	want := []string{"node Failsafe", "pod-1 Failsafe", "pod-2 Failsafe", "web Failsafe"}
 	if diff := cmp.Diff(want, b.marked()); diff != "" {
 		t.Errorf("in the end (-want +got):\n%s", diff)
 	}
-	for _, o := range []client.Object{node, job, d} {
+	for _, o := range []client.Object{node, d} {
 		if err := b.client.Get(t.Context(), client.ObjectKeyFromObject(o), o); err != nil {
 			t.Fatal(err)
 		}
@@ -270,8 +265,8 @@ func TestAllKindsAreFreedAndFieldsComeLast(t *testing.T) {
 			t.Errorf("%s: labels %v, annotations %v", o.GetName(), o.GetLabels(), o.GetAnnotations())
 		}
 	}
-	if len(node.Spec.Taints) != 1 || node.Spec.Taints[0].Key != "theirs" || *job.Spec.Suspend || d.Spec.Strategy.RollingUpdate.MaxUnavailable.String() != "25%" {
-		t.Errorf("taints %v, suspend %v, maxUnavailable %v", node.Spec.Taints, *job.Spec.Suspend, d.Spec.Strategy.RollingUpdate.MaxUnavailable)
+	if len(node.Spec.Taints) != 1 || node.Spec.Taints[0].Key != "theirs" || d.Spec.Strategy.RollingUpdate.MaxUnavailable.String() != "25%" {
+		t.Errorf("taints %v, maxUnavailable %v", node.Spec.Taints, d.Spec.Strategy.RollingUpdate.MaxUnavailable)
 	}
 }
 

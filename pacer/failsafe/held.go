@@ -9,7 +9,6 @@ import (
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
-	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/types"
@@ -41,7 +40,7 @@ func (f *Failsafe) listHeld(ctx context.Context, options ...client.ListOption) (
 	var all []client.Object
 	lists := []client.ObjectList{&corev1.PodList{}}
 	if !f.onlyPods {
-		lists = append(lists, &corev1.NodeList{}, &appsv1.DeploymentList{}, &batchv1.JobList{})
+		lists = append(lists, &corev1.NodeList{}, &appsv1.DeploymentList{})
 	}
 	for _, list := range lists {
 		// Copying thousands of nodes would be a waste, as few are held. free copies what it changes.
@@ -67,7 +66,7 @@ func (f *Failsafe) listHeld(ctx context.Context, options ...client.ListOption) (
 // are ready.
 const (
 	rankNode = iota
-	rankPod  // and Jobs
+	rankPod
 	rankFields
 )
 

@@ -30,7 +30,7 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 		stuck:    registered.NewGaugeVec(prometheus.GaugeOpts{Name: "stuck_hold", Help: "1 for an object whose hold only a person can end. At most 20 objects are listed."}, []string{"object_namespace", "object"}),
 		looks:    gauge("last_look_timestamp_seconds", "When the failsafe last checked the heartbeat and the held objects."),
 		acting:   gauge("acting", "Whether the controller is down and the failsafe is releasing all holds: 1 or 0."),
-		held:     gauge("held_objects", "Held pods, Jobs, nodes and changed Deployments that the failsafe sees."),
+		held:     gauge("held_objects", "Held pods, nodes and changed Deployments that the failsafe sees."),
 	}
 	for _, reason := range []string{reasonFailsafe, reasonHoldExpired, reasonSuspended} {
 		m.released.WithLabelValues(reason) // a series that begins at 0 shows the first release as an increase

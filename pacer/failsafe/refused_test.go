@@ -202,13 +202,10 @@ func TestAStuckHoldIsReportedWithItsCommandUntilItEnds(t *testing.T) {
 	gate.HoldNode(node, start.Add(aDay))
 	paused := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web", UID: "web"}}
 	gate.Pause(paused, start.Add(aDay))
-	job := &batchv1.Job{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "seed", UID: "seed"}}
-	gate.Suspend(job, start, aDay)
 	for command, held := range map[string]client.Object{
 		"kubectl pace expedite pod/pod-0 -n shop --now --reason stuck":  pod(0, aDay),
 		"kubectl pace expedite node/worker --now --reason stuck":        node,
 		"kubectl pace expedite deploy/web -n shop --now --reason stuck": paused,
-		"kubectl pace expedite job/seed -n shop --now --reason stuck":   job,
 	} {
 		t.Run(gate.Name(held), func(t *testing.T) {
 			t.Parallel()

@@ -10,7 +10,6 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	appsv1 "k8s.io/api/apps/v1"
-	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/wait"
@@ -80,7 +79,6 @@ func (f *Failsafe) run(ctx context.Context, config *rest.Config, o Options) erro
 	watched := map[client.Object]cache.ByObject{&corev1.Pod{}: onlyHeld}
 	if !f.onlyPods {
 		watched[&appsv1.Deployment{}] = onlyHeld
-		watched[&batchv1.Job{}] = onlyHeld
 		// All nodes, as one that registers with our taint has no label yet.
 		watched[&corev1.Node{}] = cache.ByObject{Transform: slim}
 	}

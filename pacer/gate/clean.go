@@ -1,12 +1,10 @@
 package gate
 
 import (
-	"cmp"
 	"maps"
 	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
-	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -34,9 +32,10 @@ func Clean(obj client.Object) Taken {
 		if uncordon(o) {
 			took.Restored++
 		}
-	}
-	if d, ok := obj.(*appsv1.Deployment); Restore(obj) || ok && healDeadline(d) {
-		took.Restored++
+	case *appsv1.Deployment:
+		if Restore(o) || healDeadline(o) {
+			took.Restored++
+		}
 	}
 	took.Marks += strip(obj.GetAnnotations()) + strip(obj.GetLabels())
 	return took
@@ -48,8 +47,8 @@ func strip(marks map[string]string) int {
 	return before - len(marks)
 }
 
-// Blocks reports whether Pace keeps an object from starting or from being replaced: a gated or kept pod, a tainted node, a
-// paused Deployment or a suspended Job. A Deployment that only has Pace's strategy is not blocked.
+// Blocks reports whether Pace keeps an object from starting or from being replaced: a gated or kept pod, a tainted node or a
+// paused Deployment. A Deployment that only has Pace's strategy is not blocked.
 func Blocks(obj client.Object) bool {
 	switch o := obj.(type) {
 	case *corev1.Pod:
@@ -58,8 +57,6 @@ func Blocks(obj client.Object) bool {
 		return NodeHeld(o)
 	case *appsv1.Deployment:
 		return Paused(o)
-	case *batchv1.Job:
-		return Suspended(o)
 	}
 	return false
 }
@@ -71,8 +68,6 @@ func Name(obj client.Object) string {
 		return "node/" + obj.GetName()
 	case *appsv1.Deployment:
 		return "deploy/" + obj.GetName()
-	case *batchv1.Job:
-		return "job/" + obj.GetName()
 	}
 	return "pod/" + obj.GetName()
 }
@@ -85,8 +80,6 @@ func Lift(obj client.Object, mark v1alpha1.ReleaseMark) bool {
 	switch o := obj.(type) {
 	case *corev1.Pod:
 		lifted = Release(o, Letting{Mark: mark}) || Unkeep(o) || lifted
-	case *batchv1.Job:
-		lifted = Resume(o, mark) || lifted
 	case *corev1.Node:
 		if NodeHeld(o) {
 			LetNode(o, mark)
@@ -103,19 +96,10 @@ func Lift(obj client.Object, mark v1alpha1.ReleaseMark) bool {
 	return lifted
 }
 
-// Restore puts the saved fields of an object back, and leaves the annotation. It returns false if there was nothing
+// Restore puts the saved fields of a Deployment back, and leaves the annotation. It returns false if there was nothing
 // to put back.
-func Restore(obj client.Object) bool {
-	saved, ok := SavedOf(obj) // zero if there are none
-	switch o := obj.(type) {
-	case *appsv1.Deployment:
-		saved.restore(o)
-		return ok
-	case *batchv1.Job:
-		// A longer deadline stays. How much of it the holds used up is not known here, and a Job must not end because
-		// of them.
-		o.Spec.Suspend = cmp.Or(saved.Suspend, o.Spec.Suspend)
-		return saved.Suspend != nil
-	}
-	return false
+func Restore(d *appsv1.Deployment) bool {
+	saved, ok := SavedOf(d) // zero if there are none
+	saved.restore(d)
+	return ok
 }

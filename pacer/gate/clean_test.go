@@ -16,7 +16,7 @@ import (
 
 func TestClean(t *testing.T) {
 	t.Parallel()
-	quarter, zero, yes := intstr.FromString("25%"), intstr.FromInt32(0), true
+	quarter, zero := intstr.FromString("25%"), intstr.FromInt32(0)
 	notes := func(pairs ...string) map[string]string {
 		m := map[string]string{}
 		for i := 0; i < len(pairs); i += 2 {
@@ -91,10 +91,13 @@ func TestClean(t *testing.T) {
 			&appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Annotations: notes()}},
 			Taken{Marks: 1},
 		},
-		"suspended job": {
-			&batchv1.Job{ObjectMeta: metav1.ObjectMeta{Annotations: notes(v1alpha1.AnnotationSaved, `{"suspend":false}`)}, Spec: batchv1.JobSpec{Suspend: &yes}},
-			&batchv1.Job{ObjectMeta: metav1.ObjectMeta{Annotations: notes()}, Spec: batchv1.JobSpec{Suspend: new(bool)}},
-			Taken{Restored: 1, Marks: 1},
+		"job with an extended deadline, which may be past its own": {
+			&batchv1.Job{
+				ObjectMeta: metav1.ObjectMeta{Annotations: notes(v1alpha1.AnnotationSaved, `{"activeDeadlineSeconds":40,"deadline":87040,"heldSince":"2026-03-01T12:00:00Z"}`)},
+				Spec:       batchv1.JobSpec{ActiveDeadlineSeconds: new(int64(87040))},
+			},
+			&batchv1.Job{ObjectMeta: metav1.ObjectMeta{Annotations: notes()}, Spec: batchv1.JobSpec{ActiveDeadlineSeconds: new(int64(87040))}},
+			Taken{Marks: 1},
 		},
 	}
 	for name, tc := range tests {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/client-go/kubernetes/scheme"
@@ -46,8 +47,8 @@ func earlier(t *testing.T, file string) (all []client.Object) {
 func TestWhatTheFirstVersionHeldIsGivenBack(t *testing.T) {
 	t.Parallel()
 	objects := earlier(t, "testdata/earlier.yaml")
-	if len(objects) != 16 {
-		t.Fatalf("%d objects, want 8 pairs", len(objects))
+	if len(objects) != 14 {
+		t.Fatalf("%d objects, want 7 pairs", len(objects))
 	}
 	mark := v1alpha1.ReleaseMark{Decision: "d1", Time: time.Date(2026, 3, 1, 12, 5, 0, 0, time.UTC), Reason: "Failsafe"}
 	for i := 0; i < len(objects); i += 2 {
@@ -76,6 +77,23 @@ func TestWhatTheFirstVersionLetGo(t *testing.T) {
 	p.Annotations = map[string]string{v1alpha1.AnnotationRelease: `{"decision":"5c1e","time":"2026-03-01T12:01:00Z","reason":"Budget","cost":[{"account":"docker.io/anonymous","units":1}]}`}
 	if got, want := ReleasedAt(p), time.Date(2026, 3, 1, 12, 1, 0, 0, time.UTC); !got.Equal(want) {
 		t.Errorf("let go at %v, want %v", got, want)
+	}
+}
+
+func TestMarksOnJobsCanBeRead(t *testing.T) {
+	t.Parallel()
+	for mark, want := range map[string]Saved{
+		`{"suspend":false}`: {Suspend: new(false)},
+		`{"activeDeadlineSeconds":40,"deadline":87040,"heldSince":"2026-03-01T12:00:00Z"}`: {
+			ActiveDeadlineSeconds: new(int32(40)), Deadline: new(int32(87040)), HeldSince: time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC),
+		},
+	} {
+		job := &batchv1.Job{}
+		job.Annotations = map[string]string{v1alpha1.AnnotationSaved: mark}
+		got, _ := SavedOf(job)
+		if diff := cmp.Diff(want, got); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", mark, diff)
+		}
 	}
 }
 

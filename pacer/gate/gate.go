@@ -72,20 +72,23 @@ func drop[T any](list *[]T, isOurs func(T) bool) int {
 	return before - len(*list)
 }
 
-// Saved is the value of v1alpha1.AnnotationSaved. It has the fields of a Deployment or a Job that Pace changed, as
-// they were before.
+// Saved is the value of v1alpha1.AnnotationSaved. It has the fields of a Deployment that Pace changed, as they were
+// before.
 type Saved struct {
 	MaxUnavailable          *intstr.IntOrString `json:"maxUnavailable,omitempty"`
 	MaxSurge                *intstr.IntOrString `json:"maxSurge,omitempty"`
 	ProgressDeadlineSeconds *int32              `json:"progressDeadlineSeconds,omitempty"`
 	Paused                  *bool               `json:"paused,omitempty"`
-	Suspend                 *bool               `json:"suspend,omitempty"`
-	ActiveDeadlineSeconds   *int32              `json:"activeDeadlineSeconds,omitempty"`
 	Deadline                *int32              `json:"deadline,omitempty"` // the deadline that Pace set; nil: Lifted
 	Replaced                *int32              `json:"replaced,omitempty"` // the deadline that Pace set before, until Obey sets Deadline
-	HeldSince               time.Time           `json:"heldSince,omitzero"` // when the first held pod of a Job began to wait
 	Over                    Over                `json:"over,omitempty"`     // which fields Follow puts back
 	Begin                   bool                `json:"begin,omitempty"`    // Follow changes the fields
+
+	// Stored Jobs may have these fields, with Deadline. Nothing puts them back: a Job whose pods were held for longer than its own
+	// deadline would fail at once.
+	Suspend               *bool     `json:"suspend,omitempty"`
+	ActiveDeadlineSeconds *int32    `json:"activeDeadlineSeconds,omitempty"`
+	HeldSince             time.Time `json:"heldSince,omitzero"`
 }
 
 func (s Saved) String() string { return v1alpha1.Mark(s) }

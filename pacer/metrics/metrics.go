@@ -169,7 +169,7 @@ func (m *Metrics) Probed(account core.AccountID, outcome string) {
 	m.probes.WithLabelValues(string(account), outcome).Inc()
 }
 
-// Admitted counts a pod or Job that admission answered for.
+// Admitted counts a pod that admission answered for.
 func (m *Metrics) Admitted(v ruleset.Verdict) {
 	answer := string(v.Reason)
 	if v.Hold {

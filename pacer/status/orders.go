@@ -121,7 +121,7 @@ func OrderOf(text string) v1alpha1.Order {
 	return order
 }
 
-// Who says who ordered a pod or a Job to start, and why. The order may be on its workload. Empty: nobody did.
+// Who says who ordered a pod to start, and why. The order may be on its workload. Empty: nobody did.
 func Who(ctx context.Context, reader client.Reader, t *tracking.Tracker, object client.Object, reason core.Reason) string {
 	if reason != core.Override {
 		return ""

@@ -147,7 +147,8 @@ func (w *Webhook) quote(ctx context.Context, pod *corev1.Pod, ns *corev1.Namespa
 	}
 	t := ruleset.Template{
 		Namespace: ns, Owner: workload.Owner{Kind: ask.Kind, Namespace: pod.Namespace, Name: ask.Name}, EachNode: workload.KindOf(ask.Kind).EachNode,
-		Pods: &corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: pod.Labels, Annotations: pod.Annotations}, Spec: pod.Spec},
+		Pods:     &corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: pod.Labels, Annotations: pod.Annotations}, Spec: pod.Spec},
+		Deadline: time.Duration(ask.DeadlineSeconds) * time.Second,
 	}
 	if ask.Strategy != nil {
 		t.Deployment = &appsv1.Deployment{Spec: appsv1.DeploymentSpec{Strategy: *ask.Strategy}}

@@ -40,11 +40,6 @@ func TestForeignMutationsOfAReleaseAreReverted(t *testing.T) {
 			mutated: `metadata: {name: web, finalizers: [b]}, spec: {replicas: 2, progressDeadlineSeconds: 600}`,
 			want:    `metadata: {name: web}, spec: {replicas: 3, progressDeadlineSeconds: 600}`,
 		},
-		"Job": {
-			old:     `metadata: {name: seed}, spec: {suspend: true}`,
-			mutated: `metadata: {name: seed}, spec: {suspend: false, ttlSecondsAfterFinished: 60}`,
-			want:    `metadata: {name: seed}, spec: {suspend: false}`,
-		},
 	} {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()

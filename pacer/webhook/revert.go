@@ -8,7 +8,6 @@ import (
 
 	admissionv1 "k8s.io/api/admission/v1"
 	appsv1 "k8s.io/api/apps/v1"
-	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -23,7 +22,7 @@ import (
 // Reverts reports whether the webhook reverts foreign mutations in the retried release of such an object.
 func Reverts(object client.Object) bool {
 	switch object.(type) {
-	case *corev1.Pod, *corev1.Node, *appsv1.Deployment, *batchv1.Job:
+	case *corev1.Pod, *corev1.Node, *appsv1.Deployment:
 		return true
 	}
 	return false
@@ -39,8 +38,6 @@ func holdFields(kind string) []string {
 		return []string{"taints"}
 	case "Deployment":
 		return []string{"paused", "strategy", "progressDeadlineSeconds"}
-	case "Job":
-		return []string{"suspend", "activeDeadlineSeconds"}
 	}
 	return nil
 }

@@ -124,7 +124,7 @@ func New(o Options) *Webhook {
 // Handlers returns what answers at each path.
 func (w *Webhook) Handlers() map[string]admission.Handler {
 	return map[string]admission.Handler{
-		"/mutate-pods": admission.HandlerFunc(w.pod), "/mutate-jobs": admission.HandlerFunc(w.job),
+		"/mutate-pods":        admission.HandlerFunc(w.pod),
 		"/mutate-deployments": admission.HandlerFunc(w.deployment), "/mutate-orders": admission.HandlerFunc(w.order),
 		"/revert-mutations":   admission.HandlerFunc(w.revert),
 		"/validate-deletions": admission.HandlerFunc(w.deletion),

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
-	batchv1 "k8s.io/api/batch/v1"
 	apiequality "k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -142,20 +141,4 @@ func (w *Webhook) keepsOldPods(ctx context.Context, d *appsv1.Deployment, verdic
 		return true
 	}
 	return tracking.KeepsOldPods(d, sets.Items, func() bool { return !verdict.Pause && w.fleet.ImagesGone(&d.Spec.Template.Spec) })
-}
-
-// job keeps the time that Pace added to the deadline of a Job when somebody else writes the Job. It does not hold a
-// new Job, as each of its pods waits by itself.
-func (w *Webhook) job(ctx context.Context, req admission.Request) admission.Response {
-	old, next := read[batchv1.Job](ctx, w, req)
-	if next == nil || w.own(req) {
-		return admission.Allowed("")
-	}
-	before := next.DeepCopy()
-	if old == nil {
-		gate.AnewJob(next)
-	} else {
-		gate.KeepTime(old, next)
-	}
-	return patched(ctx, "", before, next)
 }

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 	"testing/fstest"
 
 	"github.com/pullpace/pace/internal/input"
@@ -292,6 +293,16 @@ func TestOldAPIVersionsAreImportedAsCurrentOnes(t *testing.T) {
 	old := strings.NewReplacer("batch/v1", "batch/v1beta1", "apps/v1", "apps/v1beta2", "policy/v1", "policy/v1beta1").Replace(current)
 	if got, want := (question{manifests: old}).text(t), (question{manifests: current}).text(t); got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
+	}
+}
+
+func TestTheDeadlineOfAJobIsImported(t *testing.T) {
+	t.Parallel()
+	for _, kind := range []string{"Job", "CronJob"} {
+		manifests := manifestWith(t, kind, []change{{part: inJob, yaml: "activeDeadlineSeconds: 600"}})
+		if got := (question{manifests: manifests}).scenario(t).Spec.Workloads[0].Deadline; got != 10*time.Minute {
+			t.Errorf("the %s has the deadline %s, want 10m", kind, got)
+		}
 	}
 }
 

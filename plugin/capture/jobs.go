@@ -98,6 +98,7 @@ func (s *capture) asCronJob(d *draft.Workload, job *batchv1.CronJob) (leftOut []
 	if job == nil {
 		return nil
 	}
+	d.Deadline = kubeworkload.PodDeadline(job)
 	// Older clusters accept a time zone before the schedule. A scenario has none.
 	words := slices.DeleteFunc(strings.Fields(job.Spec.Schedule), func(word string) bool { return strings.Contains(word, "TZ=") })
 	if strings.Contains(job.Spec.Schedule, "TZ=") {

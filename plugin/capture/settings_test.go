@@ -56,7 +56,7 @@ func changes() []change {
 		{"parallelism", "replicas", "Job CronJob", inJob, "parallelism: 2"},
 		{"completions", "replicas", "Job CronJob", inJob, "completions: 9"},
 		{"suspend", "replicas", "Job CronJob", inJob, "suspend: true"},
-		{"activeDeadlineSeconds", "runs", "Job CronJob", inJob, "activeDeadlineSeconds: 5"},
+		{"activeDeadlineSeconds", "runs deadline", "Job CronJob", inJob, "activeDeadlineSeconds: 5"},
 		{"schedule", "schedule", "CronJob", inSpec, "schedule: '0 4 * * *'"},
 		{"timeZone", "schedule", "CronJob", inSpec, "timeZone: Asia/Tokyo"},
 		{"startingDeadlineSeconds", "schedule", "CronJob", inSpec, "startingDeadlineSeconds: 0"},

@@ -175,6 +175,7 @@ func (s *capture) draftWorkload(w *workload) (d draft.Workload, leftOut []string
 		d.Strategy = strategyOf(objectOf[appsv1.Deployment](s, w.owner))
 	case jobKind:
 		d.Kind = scenario.Job
+		d.Deadline = kubeworkload.PodDeadline(objectOf[batchv1.Job](s, w.owner))
 	case statefulSetKind:
 		leftOut = asStatefulSet(&d, objectOf[appsv1.StatefulSet](s, w.owner))
 	case cronJobKind:

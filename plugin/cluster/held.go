@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -30,11 +29,6 @@ func HeldPods(ctx context.Context, c client.Reader, namespace string) ([]corev1.
 	return heldObjects(ctx, c, "pods", &corev1.PodList{}, namespace, func(p *corev1.Pod) bool { return gate.Gated(p) && !inspect.PullsFirst(p) })
 }
 
-// HeldJobs lists the Jobs that Pace suspended, oldest first; namespace "" is all.
-func HeldJobs(ctx context.Context, c client.Reader, namespace string) ([]batchv1.Job, error) {
-	return heldObjects(ctx, c, "jobs", &batchv1.JobList{}, namespace, gate.Suspended)
-}
-
 func heldObjects[T any, P object[T]](ctx context.Context, c client.Reader, noun string, empty client.ObjectList, namespace string, matches func(P) bool) ([]T, error) {
 	list, err := List(ctx, c, noun, empty, func(obj P) bool { return matches(obj) && obj.GetDeletionTimestamp() == nil },
 		client.InNamespace(namespace), client.MatchingLabels{v1alpha1.LabelHeld: "true"})
@@ -52,16 +46,6 @@ func Groups(pods []corev1.Pod) []view.HeldGroup {
 		holds[i] = HoldOf(&pods[i])
 	}
 	return view.MergeHeld(holds)
-}
-
-// JobGroup returns a held Job as a group of the pods that it would run.
-func JobGroup(j *batchv1.Job) view.HeldGroup {
-	g := view.HeldGroup{
-		Namespace: j.Namespace, Workload: Target{Kind: Job, Name: j.Name}.String(), Pods: workload.JobPods(j),
-		Since: j.CreationTimestamp.Time, Until: gate.HoldUntil(j),
-	}
-	g.Reason, g.Message = holdReason(j)
-	return g
 }
 
 // awaitedPulls describes a hold from the held object alone, until the controller has recorded the reason.

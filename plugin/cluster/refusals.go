@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
-	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -49,7 +48,7 @@ func StuckHolds(ctx context.Context, c client.Reader, namespace string) ([]view.
 			out = append(out, hold)
 		}
 	}
-	for _, list := range []client.ObjectList{&corev1.PodList{}, &appsv1.DeploymentList{}, &batchv1.JobList{}} {
+	for _, list := range []client.ObjectList{&corev1.PodList{}, &appsv1.DeploymentList{}} {
 		if err := Each(ctx, c, list, add, client.InNamespace(namespace), client.HasLabels{v1alpha1.LabelHeld}); err != nil {
 			return nil, err
 		}

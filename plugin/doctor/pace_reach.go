@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
-	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -49,7 +48,7 @@ func (e *exam) treatmentOf(p *corev1.Pod, rules *ruleset.Rules) treatment {
 	optedIn := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: p.Namespace, Labels: map[string]string{v1alpha1.LabelPace: v1alpha1.LabelPaceEnabled}}}
 	c := ruleset.Case{Pod: created, Namespace: optedIn, Deployment: e.deployments()[owner]}
 	if owner.Kind == "Job" {
-		c.Job = &batchv1.Job{}
+		c.Job = workload.JobWithin(e.workloads[owner].Deadline)
 	}
 	switch verdict := rules.Judge(c); {
 	case verdict.Hold:

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"regexp"
 	"strings"
+	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -18,6 +19,7 @@ type Workload struct {
 	workload.Owner
 	Controller *metav1.OwnerReference // nil if no other object manages the workload
 	Pods       *corev1.PodSpec        // from its pod template
+	Deadline   time.Duration          // see [workload.PodDeadline]
 }
 
 // indexWorkloads returns the workloads whose objects were read, including Deployments.
@@ -26,7 +28,7 @@ func (s *Snapshot) indexWorkloads() map[workload.Owner]Workload {
 	for i := range s.Deployments {
 		d := &s.Deployments[i]
 		owner := workload.Owner{Kind: "Deployment", Namespace: d.Namespace, Name: d.Name}
-		index[owner] = Workload{owner, metav1.GetControllerOf(d), &d.Spec.Template.Spec}
+		index[owner] = Workload{Owner: owner, Controller: metav1.GetControllerOf(d), Pods: &d.Spec.Template.Spec}
 	}
 	for _, w := range s.Workloads {
 		index[w.Owner] = w

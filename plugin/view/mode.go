@@ -68,7 +68,7 @@ func (m *PolicyManager) name() string {
 type Holds struct {
 	Pods        int `json:"pods"`
 	Nodes       int `json:"nodes"`
-	Jobs        int `json:"jobs"`        // that are suspended
+	Jobs        int `json:"jobs"`        // always 0: Pace holds the pods of a Job, and not the Job
 	Deployments int `json:"deployments"` // whose fields are overridden
 	NodePools   int `json:"nodePools"`   // that have Pace's disruption budget
 
@@ -78,7 +78,7 @@ type Holds struct {
 // String lists the counts above zero.
 func (h Holds) String() string {
 	counted := func(n int, noun string) string { return when(n > 0, Noun(n, noun)) }
-	return joined(", ", counted(h.Pods, "pod"), counted(h.Deletions, "deletion"), counted(h.Nodes, "node"), counted(h.Jobs, "Job"),
+	return joined(", ", counted(h.Pods, "pod"), counted(h.Deletions, "deletion"), counted(h.Nodes, "node"),
 		counted(h.Deployments, "Deployment"), counted(h.NodePools, "NodePool"))
 }
 
@@ -129,7 +129,6 @@ func (p *page) endingHolds(m Mode) {
 	p.optional("pods", when(h.Pods > 0, Noun(h.Pods, "held pod")+" will be released at once. The registry may throttle their pulls (429)"), warn)
 	p.optional("deletions", when(h.Deletions > 0, Noun(h.Deletions, "old pod")+" that Pace keeps running will be deleted by "+ByCount(h.Deletions, "its rollout", "their rollouts")+". Services may then be down until the new pods can pull"), warn)
 	p.optional("nodes", when(h.Nodes > 0, Noun(h.Nodes, "node")+" will lose Pace's taint"))
-	p.optional("jobs", when(h.Jobs > 0, Noun(h.Jobs, "suspended Job")+" will be resumed"))
 	p.optional("deployments", when(h.Deployments > 0, Noun(h.Deployments, "Deployment")+" will get the original strategy and deadline back, and may then delete old pods before new ones are ready"), warn)
 	p.optional("nodepools", when(h.NodePools > 0, Noun(h.NodePools, "NodePool")+" will lose Pace's disruption budget"))
 	p.field("running", "no %srunning pod is restarted, so packed workloads stay packed until their next rollout", when(h.Deletions > 0, "other "))

@@ -63,7 +63,6 @@ func (p *page) effects(r PolicyMode) {
 		"Never":     "those that delete old pods first are left alone; in others, progressDeadlineSeconds is overridden while new pods wait",
 	}[e.DeleteFirst])
 	p.holdsOfDeletions(e)
-	p.field("jobs", "activeDeadlineSeconds grows by the time that their pods wait")
 	p.optional("rollouts", when(e.AbortsRollouts, "an Argo Rollout is aborted if its image cannot be pulled"), warn)
 	if e.Evicts {
 		p.field("evictions", "pods that are stuck in a pull are replaced; no running pod is evicted")

@@ -7,6 +7,7 @@ import (
 
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
+	"github.com/pullpace/pace/pacer/intake"
 	"github.com/pullpace/pace/simulate/model"
 	"github.com/pullpace/pace/simulate/scenario"
 )
@@ -89,7 +90,7 @@ func (p *pods) meet(id model.PodID) *workload {
 	_, replacesKept := p.successors[id]
 	switch {
 	case !isNew || !p.enforce:
-	case replacesKept:
+	case replacesKept, w.patience() != intake.MayWait:
 		lane = engine.LaneRepair
 	case w.spec.IsBatch(): // the controller knows repairs only of ReplicaSets
 	case w.spec.Kind == scenario.StatefulSet:

@@ -55,6 +55,8 @@ func (w *workload) revision(number int32) *intake.Revision[int32] {
 	return w.Revisions[number]
 }
 
+func (w *workload) patience() intake.Patience { return intake.PatienceFor(w.spec.Deadline) }
+
 // lane returns what the next pod of a revision would be for.
 func (w *workload) lane(r *intake.Revision[int32]) engine.Lane {
 	return engine.LaneOf(w.GoesBack(r), r.Live, r.Served)

@@ -220,6 +220,9 @@ type Workload struct {
 	Schedule string `json:"schedule,omitempty" for:"CronJob"`
 	// ConcurrencyPolicy says what happens if a Job is due before the last one has finished: Allow, Forbid or Replace.
 	ConcurrencyPolicy ConcurrencyPolicy `json:"concurrencyPolicy,omitempty" want:"Allow, Forbid, Replace" for:"CronJob"`
+	// Deadline is a Job's activeDeadlineSeconds. If the pods run one after the other, it is the share of each. Pace does not
+	// hold the pods of a Job with a deadline. The simulation does not end a Job that exceeds it.
+	Deadline time.Duration `json:"deadline,omitempty" for:"Job, CronJob"`
 	// Runs is the time from when a pod is Ready until it completes.
 	Runs Distribution `json:"runs,omitzero" for:"CronJob"`
 	// Class is the pods' priority in the queue for pulls. In a real cluster, a PacePolicy maps PriorityClasses to these

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
-	batchv1 "k8s.io/api/batch/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -254,17 +253,8 @@ func (r *round) judge(ctx context.Context) {
 	}
 }
 
-// checkNothingHeld reports pods that still wait and Jobs that are still suspended.
+// checkNothingHeld reports pods that still wait.
 func (r *round) checkNothingHeld(ctx context.Context, s *stage.Stage) {
-	var jobs batchv1.JobList
-	if err := r.lab.Client.List(ctx, &jobs, client.InNamespace(s.Name)); err != nil {
-		r.violate(r.number, "listing jobs of %s: %v", s.Name, err)
-	}
-	for _, j := range jobs.Items {
-		if j.Spec.Suspend != nil && *j.Spec.Suspend {
-			r.violate(r.number, "job %s/%s is still suspended", s.Name, j.Name)
-		}
-	}
 	pods, err := s.Pods(ctx, "")
 	if err != nil {
 		r.violate(r.number, "listing pods of %s: %v", s.Name, err)

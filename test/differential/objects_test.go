@@ -126,6 +126,9 @@ func jobObject(w *model.World, id model.WorkloadID) *batchv1.Job {
 	out := &batchv1.Job{ObjectMeta: workloadMeta(&w.Spec().Workloads[id])}
 	out.Spec.Parallelism = new(int32(w.Workload(id).Replicas))
 	out.Spec.Template = templateOf(w, id, 0)
+	if deadline := w.Spec().Workloads[id].Deadline; deadline > 0 {
+		out.Spec.ActiveDeadlineSeconds = new(int64(deadline.Seconds()))
+	}
 	return out
 }
 

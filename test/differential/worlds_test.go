@@ -86,7 +86,7 @@ func (g *generator) addWorkload(name string) {
 	replicas := g.between(3, 8)
 	fields := fmt.Sprintf("name: %s, namespace: %s, replicas: %d", name, g.oneOf("shop", "bank"), replicas) + g.podFields(name)
 	if g.oneIn(5) {
-		g.workloads = append(g.workloads, fields+", kind: Job, cold: true")
+		g.workloads = append(g.workloads, fields+", kind: Job, cold: true"+g.oneOf("", "", ", deadline: 40s", ", deadline: 1h"))
 		return
 	}
 	fields += g.oneOf("", "", ", podDisruptionBudget: {maxUnavailable: 1}", ", podDisruptionBudget: {maxUnavailable: 0}")

@@ -76,13 +76,18 @@ func Pod(i int, edit ...func(*corev1.Pod)) *corev1.Pod {
 	return p
 }
 
-// Job returns Job shop/seed with n pods in parallel and a deadline of one minute.
+// Job returns Job shop/seed with n pods in parallel.
 func Job(n int32, edit ...func(*batchv1.Job)) *batchv1.Job {
 	j := &batchv1.Job{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "seed", UID: "job", CreationTimestamp: metav1.NewTime(Start)}}
-	j.Spec.Parallelism, j.Spec.Completions, j.Spec.ActiveDeadlineSeconds = &n, &n, new(int64(60))
+	j.Spec.Parallelism, j.Spec.Completions = &n, &n
 	j.Spec.Template.Spec.Containers = []corev1.Container{{Name: "app", Image: "acme/seed:1"}}
 	for _, e := range edit {
 		e(j)
 	}
 	return j
+}
+
+// Within gives a Job a deadline.
+func Within(seconds int64) func(*batchv1.Job) {
+	return func(j *batchv1.Job) { j.Spec.ActiveDeadlineSeconds = &seconds }
 }

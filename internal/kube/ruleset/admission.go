@@ -73,12 +73,6 @@ func (r *Rules) JudgeRollout(d *appsv1.Deployment, namespace *corev1.Namespace) 
 	return r.Judge(DeploymentCase(d, namespace))
 }
 
-// JudgeJob decides whether pods of the case's Job are held, by the template of the Job.
-func (r *Rules) JudgeJob(c Case) Verdict {
-	c.Pod = PodOf(workload.Owner{Kind: workload.JobKind, Namespace: c.Job.Namespace, Name: c.Job.Name}, &c.Job.Spec.Template)
-	return r.Judge(c)
-}
-
 // judge decides about a pod. holdable says that pods of its kind can be held.
 func (r *Rules) judge(c Case, holdable bool) Verdict {
 	if inspect.OnlyPulls(c.Pod) { // a PrePull always waits, whatever is paced here
@@ -178,17 +172,29 @@ func (r *Rules) MayPass(c Case, v Verdict) bool {
 	return !engine.NeedsGate(&group)
 }
 
-// heldSingly reports whether a pod can be held by itself: pods of Deployments, pods of Jobs that
-// only Kubernetes manages, and pods without an owner, which CI runners make.
+// heldSingly reports whether a pod can be held by itself: pods of Deployments, pods of Jobs
+// without a deadline, and pods without an owner, which CI runners make.
 func (c Case) heldSingly() bool {
 	kind := workload.KindOf(workload.OwnerOf(c.Pod).Kind)
-	if kind.Name == workload.JobKind && (c.Job == nil || !holdable(c.Job)) {
+	if c.patience() != intake.MayWait {
 		return false
 	}
 	if kind.Name == workload.PodKind && metav1.GetControllerOf(c.Pod) != nil {
 		return false // another pod controls it, as Spark's driver does, and we do not know how long that waits
 	}
 	return kind.Hold == workload.HeldSingly
+}
+
+// patience returns what the Job of the pod can afford. A Job that could not be read may have any deadline, and Kueue decides itself
+// when its Jobs start. The pods of other kinds have no such deadline.
+func (c Case) patience() intake.Patience {
+	if workload.OwnerOf(c.Pod).Kind != workload.JobKind {
+		return intake.MayWait
+	}
+	if c.Job == nil || inspect.IsOfKueue(c.Job) {
+		return intake.MustStart
+	}
+	return intake.PatienceFor(workload.PodDeadline(c.Job))
 }
 
 // workloadIsGang reports whether the workload of the pod declares a gang.
@@ -221,10 +227,11 @@ func (c Case) PodsToStart() int {
 // sendsToImage reports whether a pod that never waits for the limit is still sent to nodes that
 // have its image.
 func (p *Policy) sendsToImage(c Case) bool {
-	if !p.OnlyPlaces(c.Pod) || p.Spec.Mode != v1alpha1.Enforce {
+	hasDeadline := c.patience() == intake.MayBePlaced
+	if !hasDeadline && !p.OnlyPlaces(c.Pod) || p.Spec.Mode != v1alpha1.Enforce {
 		return false
 	}
-	if HasUnknownDeadline(c.Pod) {
+	if hasDeadline || HasUnknownDeadline(c.Pod) {
 		if _, target := inspect.ConstraintsOf(&c.Pod.Spec); target != "" || inspect.HasOtherScheduler(c.Pod) || gate.ForeignGate(c.Pod) {
 			return false // somebody else chooses where or when it starts
 		}
@@ -255,23 +262,6 @@ func HasUnknownDeadline(pod *corev1.Pod) bool {
 // such a pod, unless it gates it.
 func (r *Rules) OnlyPlaces(pod *corev1.Pod, namespace *corev1.Namespace) bool {
 	return HasUnknownDeadline(pod) && PolicyFor(r, namespace.Labels, pod.Labels).OnlyPlaces(pod)
-}
-
-// jobController manages the Jobs that no other controller does.
-const jobController = "kubernetes.io/job-controller"
-
-// holdable reports whether pods of a Job may be held. Kueue must not decide when they start. And if
-// the Job has a deadline, no other controller may manage it, since we lengthen the deadline.
-func holdable(j *batchv1.Job) bool {
-	if inspect.IsOfKueue(j) {
-		return false
-	}
-	if !workload.HasDeadline(j) {
-		return true
-	}
-	ref := metav1.GetControllerOf(j)
-	ownController := j.Spec.ManagedBy == nil || *j.Spec.ManagedBy == jobController
-	return ownController && (ref == nil || ref.Kind == workload.CronJobKind)
 }
 
 // quoteHash stands for the hash of a revision that does not exist yet.

@@ -1,8 +1,9 @@
 package ruleset
 
 import (
+	"time"
+
 	appsv1 "k8s.io/api/apps/v1"
-	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/pullpace/pace/internal/kube/inspect"
@@ -23,6 +24,8 @@ type Template struct {
 	EachNode bool
 	// Deployment tells how the pods are replaced. nil: not known, or another kind of workload.
 	Deployment *appsv1.Deployment
+	// Deadline is the [workload.PodDeadline] of a Job or CronJob.
+	Deadline time.Duration
 }
 
 // Terms is how Pace treats the pods of a template.
@@ -42,7 +45,7 @@ func (r *Rules) Terms(t Template) Terms {
 	pod := PodOf(t.Owner, t.Pods)
 	terms := Terms{Verdict: r.Judge(Case{
 		Pod: pod, Namespace: t.Namespace, Deployment: t.Deployment,
-		Job: &batchv1.Job{},
+		Job: workload.JobWithin(t.Deadline),
 	}), Class: core.ClassRollout}
 	if t.Namespace == nil {
 		return terms

@@ -15,7 +15,6 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
-	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/intake"
 )
@@ -238,7 +237,7 @@ func (t *groupTracker) announcePod(p *trackedPod, target core.NodeID) {
 	note(t.groups.byID[p.group].marked, p.id, true, next.Phase == engine.PodGated && gate.RequestsNode(p.object()))
 	switch next.Phase {
 	case engine.PodGated:
-		next.HoldUntil = t.holdEnd(p)
+		next.HoldUntil = holdEnd(p)
 		next.ForeignGate = gate.ForeignGate(p.object())
 		next.AwaitsPredecessor = p.awaitsPredecessor
 		if !t.groups.byID[p.group].placementRefused {
@@ -259,20 +258,11 @@ func (t *groupTracker) announcePod(p *trackedPod, target core.NodeID) {
 }
 
 // holdEnd returns when the hold of a pod must end. Zero: it need not.
-//
-// A Job started at 10:00, and its deadline of 60 s cannot be lengthened: the hold ends at 10:00:30.
-func (t *groupTracker) holdEnd(p *trackedPod) time.Time {
+func holdEnd(p *trackedPod) time.Time {
 	if inspect.OnlyPulls(p.object()) && p.pullsFor == nil {
 		return time.Time{} // it may wait for ever, so that it never takes units that others need
 	}
-	until := gate.HoldUntil(p.object())
-	w := t.workloads.knownWorkload(p.owner())
-	job := w.job
-	if !w.deadlineFixed || !workload.HasDeadline(job) {
-		return until
-	}
-	started := cmp.Or(job.Status.StartTime, &job.CreationTimestamp)
-	return quota.NoLaterThan(until, started.Add(time.Duration(*job.Spec.ActiveDeadlineSeconds)*time.Second/2))
+	return gate.HoldUntil(p.object())
 }
 
 // updateGroups announces the groups of a workload that changed.
@@ -365,6 +355,20 @@ func (t *groupTracker) findRollback(owner workload.Owner) {
 				p.lane = engine.LaneRollback
 				t.translate(p)
 			}
+		}
+	}
+}
+
+// stopWaiting moves the held pods of a Job with a deadline to the lane of repairs. A pod may be seen before its Job, and a Job may
+// get a deadline while its pods are held.
+func (t *groupTracker) stopWaiting(job workload.Owner) {
+	for _, g := range inspect.InOrder(t.groups.byOwner[job]) {
+		if g == nil || g.announced.Lane == engine.LaneRepair { // nil: its pods have just moved to another group
+			continue
+		}
+		for _, p := range inspect.InOrder(g.gated) {
+			p.lane = engine.LaneRepair
+			t.translate(p)
 		}
 	}
 }

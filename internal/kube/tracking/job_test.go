@@ -13,17 +13,16 @@ import (
 
 	"github.com/pullpace/pace/internal/kube/kubetest"
 	"github.com/pullpace/pace/internal/kube/ruleset"
-	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/gate"
 )
 
-// makeJob returns Job shop/seed, which runs three pods at once and has a deadline.
+// makeJob returns Job shop/seed, which runs three pods at once.
 func makeJob(edit ...func(*batchv1.Job)) *batchv1.Job {
 	j := &batchv1.Job{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "seed", UID: "job", CreationTimestamp: metav1.NewTime(kubetest.Start)}}
-	j.Spec.Parallelism, j.Spec.Completions, j.Spec.ActiveDeadlineSeconds = new(int32(3)), new(int32(5)), new(int64(60))
+	j.Spec.Parallelism, j.Spec.Completions = new(int32(3)), new(int32(3))
 	j.Spec.Template.Spec.Containers = []corev1.Container{{Name: "app", Image: "acme/seed:1"}}
 	for _, e := range edit {
 		e(j)
@@ -31,7 +30,9 @@ func makeJob(edit ...func(*batchv1.Job)) *batchv1.Job {
 	return j
 }
 
-func noDeadline(j *batchv1.Job) { j.Spec.ActiveDeadlineSeconds = nil }
+func within(seconds int64) func(*batchv1.Job) {
+	return func(j *batchv1.Job) { j.Spec.ActiveDeadlineSeconds = &seconds }
+}
 
 func nobodys(p *corev1.Pod) { p.OwnerReferences = nil }
 
@@ -59,36 +60,35 @@ func TestWhichJobsHavePodsHeld(t *testing.T) {
 			j.OwnerReferences = []metav1.OwnerReference{{Kind: kind, Name: "owner", Controller: new(true)}}
 		}
 	}
-	managedBy := func(who string) func(*batchv1.Job) { return func(j *batchv1.Job) { j.Spec.ManagedBy = &who } }
 	ofKueue := func(j *batchv1.Job) { j.Labels = map[string]string{"kueue.x-k8s.io/queue-name": "team"} }
+	inSeries := func(j *batchv1.Job) { j.Spec.Completions = new(int32(30)) }
+	otherScheduler := func(p *corev1.Pod) { p.Spec.SchedulerName = "other" }
+	held := ruleset.Verdict{Hold: true, MaxHold: 24 * time.Hour}
+	placed := ruleset.Verdict{Lead: true, MaxHold: 15 * time.Second, Reason: core.Excluded}
+	notGated := ruleset.Verdict{Reason: core.Excluded}
 	cases := map[string]struct {
 		job  *batchv1.Job
-		want bool
+		pod  *corev1.Pod
+		want ruleset.Verdict
 	}{
-		"with a deadline":                  {makeJob(), true},
-		"of a CronJob":                     {makeJob(ownedBy("CronJob")), true},
-		"of the controller of Jobs":        {makeJob(managedBy("kubernetes.io/job-controller")), true},
-		"whose deadline others may set":    {makeJob(ownedBy("JobSet")), false},
-		"of another controller":            {makeJob(managedBy("example.com/multikueue")), false},
-		"of Kueue":                         {makeJob(ofKueue), false},
-		"without a deadline":               {makeJob(noDeadline), true},
-		"without a deadline, of others":    {makeJob(noDeadline, ownedBy("JobSet")), true},
-		"without a deadline, but of Kueue": {makeJob(noDeadline, ofKueue), false},
+		"without a deadline":                     {makeJob(), jobPod(1, letGo), held},
+		"without a deadline, of others":          {makeJob(ownedBy("JobSet")), jobPod(1, letGo), held},
+		"without a deadline, but of Kueue":       {makeJob(ofKueue), jobPod(1, letGo), notGated},
+		"with a deadline":                        {makeJob(within(600)), jobPod(1, letGo), placed},
+		"with a deadline, of a CronJob":          {makeJob(within(600), ownedBy("CronJob")), jobPod(1, letGo), placed},
+		"with a deadline, of Kueue":              {makeJob(within(600), ofKueue), jobPod(1, letGo), notGated},
+		"with a deadline, of another scheduler":  {makeJob(within(600)), jobPod(1, letGo, otherScheduler), notGated},
+		"with a short deadline":                  {makeJob(within(40)), jobPod(1, letGo), notGated},
+		"with a deadline for ten rounds of pods": {makeJob(within(600), inSeries), jobPod(1, letGo), notGated},
+		"that could not be read":                 {nil, jobPod(1, letGo), notGated},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			rules := mustRules(t, []v1alpha1.PullBudget{kubetest.Budget("hub", "docker.io")}, kubetest.Policy("default"))
-			c := ruleset.Case{Pod: jobPod(1, letGo), Job: tc.job, Namespace: kubetest.Namespace("shop")}
-			want := ruleset.Verdict{Reason: core.Excluded}
-			if tc.want {
-				want = ruleset.Verdict{Hold: true, MaxHold: 24 * time.Hour}
-			}
-			if diff := cmp.Diff(want, rules.Judge(c)); diff != "" {
+			got := rules.Judge(ruleset.Case{Pod: tc.pod, Job: tc.job, Namespace: kubetest.Namespace("shop")})
+			if diff := cmp.Diff(tc.want, got); diff != "" {
 				t.Errorf("verdict (-want +got):\n%s", diff)
-			}
-			if diff := cmp.Diff(want, rules.JudgeJob(c)); diff != "" {
-				t.Errorf("by its template (-want +got):\n%s", diff)
 			}
 		})
 	}
@@ -107,78 +107,37 @@ func TestPodsOfAJobAreHeldOneByOne(t *testing.T) {
 	}
 }
 
-func TestJobsWhoseDeadlineIsToBeWritten(t *testing.T) {
+func TestPodsOfAJobWithADeadlineTakeTheLaneOfRepairs(t *testing.T) {
 	t.Parallel()
-	lengthened := func(j *batchv1.Job) { gate.Lengthen(j, kubetest.Start, kubetest.Start.Add(time.Hour)) }
-	given := func(j *batchv1.Job) {
-		lengthened(j)
-		gate.EndHolds(j, kubetest.Start.Add(time.Minute))
-	}
-	suspended := func(j *batchv1.Job) { gate.Suspend(j, kubetest.Start, time.Hour) }
-	over := func(j *batchv1.Job) {
-		j.Status.Conditions = []batchv1.JobCondition{{Type: batchv1.JobComplete, Status: corev1.ConditionTrue}}
-	}
-	hour := kubetest.Start.Add(time.Hour)
-	cases := map[string]struct {
-		job   *batchv1.Job
-		pods  []*corev1.Pod
-		after time.Duration
-		want  *workload.DueJob // without its Job
+	for name, tc := range map[string]struct {
+		before, after *batchv1.Job // seen before and after the pods
+		want          engine.Lane
 	}{
-		"a pod is held":                       {job: makeJob(), pods: []*corev1.Pod{jobPod(1), jobPod(2, letGo)}, want: &workload.DueJob{Since: kubetest.Start, Until: hour}},
-		"none is":                             {job: makeJob(), pods: []*corev1.Pod{jobPod(1, letGo)}},
-		"no deadline runs":                    {job: makeJob(noDeadline), pods: []*corev1.Pod{jobPod(1)}},
-		"it is long enough":                   {job: makeJob(lengthened), pods: []*corev1.Pod{jobPod(1)}},
-		"a pod is held long beyond its bound": {job: makeJob(lengthened), pods: []*corev1.Pod{jobPod(1)}, after: 2 * time.Hour, want: &workload.DueJob{Since: kubetest.Start, Until: kubetest.Start.Add(2 * time.Hour)}},
-		"the last pod went":                   {job: makeJob(lengthened), pods: []*corev1.Pod{jobPod(1, letGo)}, want: &workload.DueJob{Until: kubetest.Start}},
-		"that is written":                     {job: makeJob(given), pods: []*corev1.Pod{jobPod(1, letGo)}},
-		"it ended after that":                 {job: makeJob(given, over), want: &workload.DueJob{Until: kubetest.Start}},
-		"another pod is held after that":      {job: makeJob(given), pods: []*corev1.Pod{jobPod(1)}, want: &workload.DueJob{Since: kubetest.Start, Until: hour}},
-		"it ended at once":                    {job: makeJob(lengthened, over), want: &workload.DueJob{Until: kubetest.Start}},
-		"it was held as a whole":              {job: makeJob(suspended), want: &workload.DueJob{Until: kubetest.Start}},
-	}
-	for name, tc := range cases {
+		"no deadline":               {before: makeJob(), after: makeJob(), want: engine.LaneNormal},
+		"a deadline":                {before: makeJob(within(600)), want: engine.LaneRepair},
+		"the pods are seen first":   {after: makeJob(within(600)), want: engine.LaneRepair},
+		"a deadline is added":       {before: makeJob(), after: makeJob(within(600)), want: engine.LaneRepair},
+		"a short deadline is added": {before: makeJob(), after: makeJob(within(40)), want: engine.LaneRepair},
+	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			tr := makeTracker(t)
-			tr.Job(kubetest.Start, tc.job)
-			for _, p := range tc.pods {
-				tr.Pod(kubetest.Start, p)
+			if tc.before != nil {
+				tr.Job(kubetest.Start, tc.before)
 			}
-			var want []workload.DueJob
-			if tc.want != nil {
-				tc.want.Job = tc.job
-				want = []workload.DueJob{*tc.want}
+			groups := groupsOf(tr.Pod(kubetest.Start, jobPod(1)))
+			tr.Pod(kubetest.Start, jobPod(2))
+			if tc.after != nil {
+				groups = append(groups, groupsOf(tr.Job(kubetest.Start, tc.after))...)
 			}
-			if diff := cmp.Diff(want, tr.DueJobs(kubetest.Start.Add(tc.after))); diff != "" {
-				t.Errorf("due (-want +got):\n%s", diff)
+			last := groups[len(groups)-1]
+			if held := len(tr.HeldPods(last.ID)); last.Lane != tc.want || held != 2 {
+				t.Errorf("%d pods are in lane %q, want 2 in %q", held, last.Lane, tc.want)
 			}
-			if tr.JobGone("shop", "seed"); len(tr.DueJobs(kubetest.Start.Add(tc.after))) != 0 {
-				t.Error("something is due of a Job that is gone")
+			if freed := tr.Freed(); len(freed) > 0 {
+				t.Errorf("%d pods are released without a choice of their node", len(freed))
 			}
 		})
-	}
-}
-
-func TestHoldsEndWithinADeadlineThatStays(t *testing.T) {
-	t.Parallel()
-	tr := makeTracker(t)
-	tr.Job(kubetest.Start, makeJob())
-	bounds := func(events []engine.Event) (out []time.Duration) {
-		for _, p := range podsOf(events) {
-			out = append(out, p.HoldUntil.Sub(kubetest.Start))
-		}
-		return out
-	}
-	if diff := cmp.Diff([]time.Duration{time.Hour}, bounds(tr.Pod(kubetest.Start, jobPod(1)))); diff != "" {
-		t.Errorf("bound of a hold (-want +got):\n%s", diff)
-	}
-	half := []time.Duration{30 * time.Second} // of a minute
-	if diff := cmp.Diff(half, bounds(tr.DeadlineStays(makeJob()))); diff != "" {
-		t.Errorf("after a refusal (-want +got):\n%s", diff)
-	}
-	if diff := cmp.Diff(half, bounds(tr.Pod(kubetest.Start, jobPod(2)))); diff != "" {
-		t.Errorf("of a pod that comes later (-want +got):\n%s", diff)
 	}
 }
 

@@ -34,11 +34,11 @@ func (s *policyState) nodePolicy() *ruleset.Policy { return ruleset.NodePolicy(s
 
 // neverWaits reports whether a pod has the gate only so that its node can be chosen.
 func (s *policyState) neverWaits(p *corev1.Pod) bool {
-	if s.podPolicy(p).OnlyPlaces(p) {
+	w := s.workloads.knownWorkload(workload.OwnerOf(p))
+	if w.hasDeadline() || s.podPolicy(p).OnlyPlaces(p) {
 		return true
 	}
-	d := s.workloads.knownWorkload(workload.OwnerOf(p)).deployment
-	return d != nil && ruleset.HoldsDeletions(s.rules, d, s.pods.namespace(p.Namespace).object)
+	return w.deployment != nil && ruleset.HoldsDeletions(s.rules, w.deployment, s.pods.namespace(p.Namespace).object)
 }
 
 // freeReason returns why a pod in a lane must not be held any more. Empty: it may be held.

@@ -90,8 +90,7 @@ func TestJudge(t *testing.T) {
 				p.Classes = []v1alpha1.ClassMapping{{PriorityClass: "shop", Class: "serving"}}
 			})), want: ruleset.Verdict{Hold: true, MaxHold: 24 * time.Hour}},
 		"nobody's, for debugging on a node": {c: ruleset.Case{Pod: fresh(nobodys, func(p *corev1.Pod) { p.Spec.NodeName = "n1" })}, want: ruleset.Verdict{Reason: core.Excluded}},
-		"of a Job":                          {c: ruleset.Case{Pod: fresh(ofJob), Job: makeJob(noDeadline)}, want: ruleset.Verdict{Hold: true, MaxHold: 24 * time.Hour}},
-		"of a Job with a deadline":          {c: ruleset.Case{Pod: fresh(ofJob), Job: makeJob()}, want: ruleset.Verdict{Hold: true, MaxHold: 24 * time.Hour}},
+		"of a Job":                          {c: ruleset.Case{Pod: fresh(ofJob), Job: makeJob()}, want: ruleset.Verdict{Hold: true, MaxHold: 24 * time.Hour}},
 		"of a Job that nobody knows of":     {c: ruleset.Case{Pod: fresh(ofJob)}, want: ruleset.Verdict{Reason: core.Excluded}},
 		"queued with Kueue":                 {c: ruleset.Case{Pod: fresh(func(p *corev1.Pod) { p.Labels["kueue.x-k8s.io/queue-name"] = "team" })}, want: ruleset.Verdict{Reason: core.Excluded}},
 		"no budget":                         {c: ruleset.Case{Pod: fresh(func(p *corev1.Pod) { p.Spec.Containers[0].Image = "ghcr.io/a/b" })}, want: ruleset.Verdict{Reason: core.NoBudget}},

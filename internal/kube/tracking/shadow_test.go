@@ -53,9 +53,8 @@ func TestPassed(t *testing.T) {
 		"of a Job with a deadline": {
 			pod: func(p *corev1.Pod) { p.OwnerReferences[0].Kind, p.OwnerReferences[0].Name = "Job", "seed" },
 			before: func(tr *Tracker) {
-				tr.Job(kubetest.Start, makeJob(func(j *batchv1.Job) { j.Namespace, j.Name = "shop", "seed" }))
+				tr.Job(kubetest.Start, makeJob(within(600)))
 			},
-			want: true,
 		},
 		"of a Job that somebody else starts": {
 			pod: func(p *corev1.Pod) { p.OwnerReferences[0].Kind, p.OwnerReferences[0].Name = "Job", "seed" },

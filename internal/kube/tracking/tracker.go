@@ -82,12 +82,11 @@ func NewTracker() *Tracker {
 		byNamespace: inspect.Index[string, core.GroupID, *trackedGroup]{},
 	}
 	t.workloads = &workloadState{
-		byOwner:   map[workload.Owner]*trackedWorkload{},
-		sets:      map[workload.Owner]*replicaSet{},
-		rollouts:  map[workload.Owner]*trackedRollout{},
-		altered:   map[workload.Owner]bool{},
-		copies:    map[workload.Owner]*appsv1.ReplicaSet{},
-		timedJobs: map[workload.Owner]bool{},
+		byOwner:  map[workload.Owner]*trackedWorkload{},
+		sets:     map[workload.Owner]*replicaSet{},
+		rollouts: map[workload.Owner]*trackedRollout{},
+		altered:  map[workload.Owner]bool{},
+		copies:   map[workload.Owner]*appsv1.ReplicaSet{},
 
 		failingSets: map[workload.Owner]*appsv1.ReplicaSet{},
 	}

@@ -91,33 +91,17 @@ func (t *Tracker) Job(_ time.Time, j *batchv1.Job) []engine.Event {
 		t.ungated.recheckSlipped(owner)
 	}
 	w.job = j
-	_, marked := j.Annotations[v1alpha1.AnnotationSaved]
-	note(t.workloads.timedJobs, owner, true, marked || (workload.HasDeadline(j) && !workload.JobEnded(j)))
+	if w.hasDeadline() {
+		t.groupTracker.stopWaiting(owner)
+	}
 	t.groupTracker.takeOrders(owner, j)
 	return t.events.take()
 }
 
 // JobGone takes in the end of a Job. PodGone comes for each of its pods.
 func (t *Tracker) JobGone(namespace, name string) []engine.Event {
-	owner := workload.Owner{Kind: workload.JobKind, Namespace: namespace, Name: name}
-	delete(t.workloads.timedJobs, owner)
-	delete(t.workloads.byOwner, owner)
+	delete(t.workloads.byOwner, workload.Owner{Kind: workload.JobKind, Namespace: namespace, Name: name})
 	return nil
-}
-
-// DeadlineStays notes that the API server does not let us lengthen the deadline of a Job. The holds
-// of its pods then end when half of the deadline is over.
-func (t *Tracker) DeadlineStays(j *batchv1.Job) []engine.Event {
-	owner := workload.Owner{Kind: workload.JobKind, Namespace: j.Namespace, Name: j.Name}
-	if w := t.workloads.knownWorkload(owner); w.job != nil && w.job.UID == j.UID && !w.deadlineFixed {
-		w.deadlineFixed = true
-		for _, g := range t.groups.byOwner[owner] {
-			for _, p := range g.gated {
-				t.groupTracker.translate(p)
-			}
-		}
-	}
-	return t.events.take()
 }
 
 // Rollout takes in a Rollout that was seen at now.

@@ -97,35 +97,6 @@ func (t *Tracker) mayHold(w *trackedWorkload) bool {
 	return next.mayHold
 }
 
-// DueJobs returns Jobs whose deadline would end before the holds of their pods do, and Jobs with
-// marks of holds that are over. They are sorted.
-func (t *Tracker) DueJobs(now time.Time) []workload.DueJob {
-	var due []workload.DueJob
-	for _, owner := range workload.SortedOwners(t.workloads.timedJobs) {
-		job := t.workloads.byOwner[owner].job
-		d := workload.DueJob{Job: job}
-		for _, g := range t.groups.byOwner[owner] {
-			for _, p := range g.gated {
-				if !p.releasing {
-					d.Since = quota.Earlier(d.Since, p.object().CreationTimestamp.Time)
-					d.Until = quota.Later(d.Until, gate.HoldUntil(p.object()))
-				}
-			}
-		}
-		d.Until = quota.Later(d.Until, now) // an expired hold ends only when the limit refills
-		saved, changed := gate.SavedOf(job)
-		outdated := workload.JobEnded(job) || !saved.HeldSince.IsZero() || saved.ActiveDeadlineSeconds == nil
-		isDue := changed && outdated
-		if held := !d.Since.IsZero(); held {
-			isDue = !gate.Outlasts(job, d.Since, d.Until)
-		}
-		if isDue {
-			due = append(due, d)
-		}
-	}
-	return due
-}
-
 // PodObject returns a pod as it was last seen, or nil.
 func (t *Tracker) PodObject(id core.PodID) *corev1.Pod {
 	if p := t.pods.byID[id]; p != nil {

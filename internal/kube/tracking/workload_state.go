@@ -28,12 +28,11 @@ import (
 
 // workloadState stores the owners of pods.
 type workloadState struct {
-	byOwner   map[workload.Owner]*trackedWorkload
-	sets      map[workload.Owner]*replicaSet
-	rollouts  map[workload.Owner]*trackedRollout
-	altered   map[workload.Owner]bool               // Deployments with fields that Pace changed
-	copies    map[workload.Owner]*appsv1.ReplicaSet // ReplicaSets with a copy of the annotation that remembers these fields
-	timedJobs map[workload.Owner]bool               // Jobs whose deadline runs, or that Pace changed
+	byOwner  map[workload.Owner]*trackedWorkload
+	sets     map[workload.Owner]*replicaSet
+	rollouts map[workload.Owner]*trackedRollout
+	altered  map[workload.Owner]bool               // Deployments with fields that Pace changed
+	copies   map[workload.Owner]*appsv1.ReplicaSet // ReplicaSets with a copy of the annotation that remembers these fields
 
 	failingSets map[workload.Owner]*appsv1.ReplicaSet // ReplicaSets that fail to create a pod
 }
@@ -41,15 +40,14 @@ type workloadState struct {
 // trackedWorkload is what is known of a workload.
 type trackedWorkload struct {
 	intake.Workload[*corev1.PodTemplateSpec]
-	deployment    *appsv1.Deployment // nil: it is none, or was not seen yet
-	job           *batchv1.Job       // nil: it is none, or was not seen yet
-	set           client.Object      // nil: it is no [workload.Set], or was not seen yet
-	deadlineFixed bool               // the API server does not let us lengthen the deadline of the Job
-	paused        bool
-	neverPack     bool
-	resumedAt     time.Time // when a person last resumed it
-	override      string    // a person's order to release its pods, as written
-	judged        judged
+	deployment *appsv1.Deployment // nil: it is none, or was not seen yet
+	job        *batchv1.Job       // nil: it is none, or was not seen yet
+	set        client.Object      // nil: it is no [workload.Set], or was not seen yet
+	paused     bool
+	neverPack  bool
+	resumedAt  time.Time // when a person last resumed it
+	override   string    // a person's order to release its pods, as written
+	judged     judged
 
 	// templates are those of set.
 	templates templateHistory
@@ -63,6 +61,11 @@ func (w *trackedWorkload) object() client.Object {
 		return w.deployment
 	}
 	return w.set
+}
+
+// hasDeadline reports whether it is a Job whose pods must not be held.
+func (w *trackedWorkload) hasDeadline() bool {
+	return intake.PatienceFor(workload.PodDeadline(w.job)) != intake.MayWait
 }
 
 // observeSet takes in a [workload.Set].

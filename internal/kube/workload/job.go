@@ -1,15 +1,13 @@
 package workload
 
 import (
-	"slices"
+	"math"
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/utils/ptr"
-
-	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/gate"
 )
 
 func jobAdapter() adapter {
@@ -25,44 +23,34 @@ func (j job) Template() (*corev1.PodTemplateSpec, int) {
 	return &j.object.Spec.Template, int(ptr.Deref(j.object.Spec.Parallelism, 1))
 }
 
-// HasDeadline reports whether a Job must end within some time after its start. That time runs while
-// its pods are held.
-func HasDeadline(j *batchv1.Job) bool { return j.Spec.ActiveDeadlineSeconds != nil }
-
-// JobPods returns how many pods a Job runs at once, at most.
-func JobPods(j *batchv1.Job) int {
-	wanted := int(ptr.Deref(j.Spec.Parallelism, 1))
-	if j.Spec.Completions != nil {
-		wanted = min(wanted, int(*j.Spec.Completions-j.Status.Succeeded))
+// PodDeadline returns how much of a Job's activeDeadlineSeconds each of its pods has. It is zero if there is no deadline, or if the
+// object is no Job or CronJob. Pods that run one after the other share the deadline: with 600 s, 10 completions and a parallelism
+// of 2, each has 120 s.
+func PodDeadline(object runtime.Object) time.Duration {
+	var spec batchv1.JobSpec
+	switch o := object.(type) {
+	case *batchv1.Job:
+		if o != nil {
+			spec = o.Spec
+		}
+	case *batchv1.CronJob:
+		spec = o.Spec.JobTemplate.Spec
 	}
-	return max(wanted, 0)
+	if spec.ActiveDeadlineSeconds == nil {
+		return 0
+	}
+	atOnce := int64(max(1, ptr.Deref(spec.Parallelism, 1)))
+	completions := int64(max(1, ptr.Deref(spec.Completions, 1)))
+	rounds := (completions + atOnce - 1) / atOnce
+	seconds := min(*spec.ActiveDeadlineSeconds/rounds, math.MaxInt32) // the largest deadlines overflow a Duration
+	return time.Duration(max(1, seconds)) * time.Second
 }
 
-// JobEnded reports whether a Job is complete or has failed.
-func JobEnded(j *batchv1.Job) bool {
-	return slices.ContainsFunc(j.Status.Conditions, func(c batchv1.JobCondition) bool {
-		return (c.Type == batchv1.JobComplete || c.Type == batchv1.JobFailed) && c.Status == corev1.ConditionTrue
-	})
-}
-
-// DueJob is a Job that must be changed, since its pods are held or no longer are.
-type DueJob struct {
-	*batchv1.Job
-	// Since is when the first held pod was created. Until is when the last hold ends, as far as is
-	// known. Zero: no pod is held.
-	Since, Until time.Time
-}
-
-// Settle changes a Job to what it must be at now.
-func (d DueJob) Settle(next *batchv1.Job, now time.Time) {
-	switch {
-	case gate.Unsuspend(next): // the Job makes its pods, and each is held by itself
-	case d.Since.IsZero():
-		gate.EndHolds(next, now)
-	default:
-		gate.Lengthen(next, d.Since, d.Until)
+// JobWithin returns a Job that stands for any Job whose pods have this [PodDeadline].
+func JobWithin(deadline time.Duration) *batchv1.Job {
+	j := &batchv1.Job{}
+	if deadline > 0 {
+		j.Spec.ActiveDeadlineSeconds = new(int64(deadline.Seconds()))
 	}
-	if JobEnded(next) {
-		delete(next.Annotations, v1alpha1.AnnotationSaved)
-	}
+	return j
 }

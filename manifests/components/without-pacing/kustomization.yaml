@@ -6,23 +6,20 @@ kind: Component
 patches:
 - target: {kind: MutatingWebhookConfiguration, name: pacer}
   patch: |
-    - {op: test, path: /webhooks/8/name, value: releases.pullpace.dev}
-    - {op: remove, path: /webhooks/8/rules/4} # Jobs
-    - {op: remove, path: /webhooks/8/rules/3} # Deployments
-    - {op: remove, path: /webhooks/8/rules/2} # nodes
-    - {op: test, path: /webhooks/7/name, value: removal.pullpace.dev}
-    - {op: remove, path: /webhooks/7}
-    - {op: test, path: /webhooks/6/name, value: prepulls.pullpace.dev}
+    - {op: test, path: /webhooks/7/name, value: releases.pullpace.dev}
+    - {op: remove, path: /webhooks/7/rules/3} # Deployments
+    - {op: remove, path: /webhooks/7/rules/2} # nodes
+    - {op: test, path: /webhooks/6/name, value: removal.pullpace.dev}
     - {op: remove, path: /webhooks/6}
-    - {op: test, path: /webhooks/5/name, value: warnings.pullpace.dev}
+    - {op: test, path: /webhooks/5/name, value: prepulls.pullpace.dev}
     - {op: remove, path: /webhooks/5}
-    - {op: test, path: /webhooks/4/name, value: orders.pullpace.dev}
-    - {op: remove, path: /webhooks/4/rules/5} # nodes
-    - {op: remove, path: /webhooks/4/rules/3} # Rollouts
-    - {op: remove, path: /webhooks/4/rules/2} # Jobs
-    - {op: test, path: /webhooks/3/name, value: deployments.pullpace.dev}
-    - {op: remove, path: /webhooks/3}
-    - {op: test, path: /webhooks/2/name, value: jobs.pullpace.dev}
+    - {op: test, path: /webhooks/4/name, value: warnings.pullpace.dev}
+    - {op: remove, path: /webhooks/4}
+    - {op: test, path: /webhooks/3/name, value: orders.pullpace.dev}
+    - {op: remove, path: /webhooks/3/rules/5} # nodes
+    - {op: remove, path: /webhooks/3/rules/3} # Rollouts
+    - {op: remove, path: /webhooks/3/rules/2} # Jobs
+    - {op: test, path: /webhooks/2/name, value: deployments.pullpace.dev}
     - {op: remove, path: /webhooks/2}
 - target: {kind: ClusterRole, name: pacer}
   patch: |

@@ -47,4 +47,3 @@ spec:
       - /webhooks/6/clientConfig/caBundle
       - /webhooks/7/clientConfig/caBundle
       - /webhooks/8/clientConfig/caBundle
-      - /webhooks/9/clientConfig/caBundle

@@ -62,7 +62,7 @@ const (
 	AnnotationSeen = "pullpace.dev/seen"
 	// AnnotationHoldUntil is when a hold ends at the latest, in RFC 3339.
 	AnnotationHoldUntil = "pullpace.dev/hold-until"
-	// AnnotationHoldReason says why a pod, Job or node waits: "Reason: words".
+	// AnnotationHoldReason says why a pod or a node waits: "Reason: words".
 	AnnotationHoldReason = "pullpace.dev/hold-reason"
 	// AnnotationRelease is on released objects. Its value is a ReleaseMark.
 	AnnotationRelease = "pullpace.dev/release"

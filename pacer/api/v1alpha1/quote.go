@@ -27,6 +27,8 @@ type QuoteAsk struct {
 	Pods int32 `json:"pods,omitempty"`
 	// Strategy is that of a Deployment.
 	Strategy *appsv1.DeploymentStrategy `json:"strategy,omitempty"`
+	// DeadlineSeconds is how much of a Job's activeDeadlineSeconds each pod has. 0 means no deadline.
+	DeadlineSeconds int32 `json:"deadlineSeconds,omitempty"`
 }
 
 func (a QuoteAsk) String() string {

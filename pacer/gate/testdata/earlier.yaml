@@ -183,37 +183,6 @@ spec:
       maxUnavailable: 0
     type: RollingUpdate
 ---
-apiVersion: batch/v1
-kind: Job
-metadata:
-  annotations:
-    theirs: kept
-  labels:
-    app: web
-  name: suspended
-  namespace: shop
-spec:
-  activeDeadlineSeconds: 60
-  suspend: false
----
-apiVersion: batch/v1
-kind: Job
-metadata:
-  annotations:
-    pullpace.dev/hold-reason: 'WaitingForBudget: docker.io has 0 of 100 left'
-    pullpace.dev/hold-until: "2026-03-01T13:00:00Z"
-    pullpace.dev/saved: '{"suspend":false}'
-    pullpace.dev/seen: "2026-03-01T12:00:00Z"
-    theirs: kept
-  labels:
-    app: web
-    pullpace.dev/held: "true"
-  name: suspended
-  namespace: shop
-spec:
-  activeDeadlineSeconds: 60
-  suspend: true
----
 apiVersion: v1
 kind: Node
 metadata:

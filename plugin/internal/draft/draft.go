@@ -136,6 +136,7 @@ type Workload struct {
 	PodManagementPolicy       scenario.PodManagementPolicy `draft:"podManagementPolicy,omitzero"`
 	Schedule                  string                       `draft:"schedule,omitzero"`
 	ConcurrencyPolicy         scenario.ConcurrencyPolicy   `draft:"concurrencyPolicy,omitzero"`
+	Deadline                  time.Duration                `draft:"deadline,omitzero"`
 	TrafficRouting            *Empty                       `draft:"trafficRouting,omitzero"`
 	Steps                     []Step                       `draft:"steps,omitzero"`
 	Image                     string                       `draft:"image,omitzero"`

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"time"
 
-	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	eventsv1 "k8s.io/api/events/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -99,13 +98,6 @@ func (e *Explainer) explain(ctx context.Context, obj client.Object) error {
 		e.explainNode(obj)
 	case *unstructured.Unstructured:
 		return e.explainRollout(ctx, obj)
-	case *batchv1.Job:
-		if !gate.Suspended(obj) {
-			return e.explainPods(ctx, obj)
-		}
-		hold := e.reasons.OfJob(obj)
-		e.Workload, e.Groups = e.Object, []view.HeldGroup{hold}
-		e.setHeld(hold)
 	default:
 		return e.explainPods(ctx, obj)
 	}
@@ -210,6 +202,9 @@ func (e *Explainer) addDeletion(ctx context.Context, pods []corev1.Pod) {
 func (e *Explainer) explainGated(owner client.Object, pods []corev1.Pod) {
 	if !slices.ContainsFunc(pods, func(p corev1.Pod) bool { return gate.Gated(&p) }) {
 		e.Answer, e.Message = answerNotHeld, "none of its pods is held"
+		if workload.PodDeadline(owner) > 0 {
+			e.Reason, e.Message = string(core.Excluded), "Pace does not hold the pods of a Job with activeDeadlineSeconds, because that deadline would run meanwhile"
+		}
 		if len(pods) > 0 {
 			e.addExemption(&pods[0])
 		}

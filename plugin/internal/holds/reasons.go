@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/pullpace/pace/internal/kube/ruleset"
@@ -79,11 +78,6 @@ func (r Reasons) OfPod(pod *corev1.Pod) view.HeldGroup {
 		hold.Until = time.Time{} // its deadline depends on the old pod, and is in the message
 	}
 	return hold
-}
-
-// OfJob returns the hold of a suspended Job.
-func (r Reasons) OfJob(job *batchv1.Job) view.HeldGroup {
-	return r.WithFigures(r.update(cluster.JobGroup(job), &job.Spec.Template.Spec))
 }
 
 // Groups counts gated pods by workload and reason.

@@ -52,5 +52,5 @@ const maxJobs = 5000
 
 func (r *Reader) addWorkload(w client.Object, pods *corev1.PodSpec) {
 	owner := workload.Owner{Kind: workload.KindName(w), Namespace: w.GetNamespace(), Name: w.GetName()}
-	r.Workloads = append(r.Workloads, doctor.Workload{Owner: owner, Controller: metav1.GetControllerOf(w), Pods: pods})
+	r.Workloads = append(r.Workloads, doctor.Workload{Owner: owner, Controller: metav1.GetControllerOf(w), Pods: pods, Deadline: workload.PodDeadline(w)})
 }

@@ -10,7 +10,6 @@ import (
 	"slices"
 
 	admissionv1 "k8s.io/api/admissionregistration/v1"
-	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -56,7 +55,6 @@ func ReadStatus(ctx context.Context, s *cli.Session, c client.Reader, own string
 	var policies []v1alpha1.PacePolicy
 	var budgets []v1alpha1.PullBudget
 	var pods []corev1.Pod
-	var jobs []batchv1.Job
 	var steps []view.HeldGroup
 	blocked := func(ctx context.Context, c client.Reader, namespace string) ([]view.Blocked, error) {
 		if !model.Controller.Alive(s.Env.Now()) && model.Controller.Installed {
@@ -71,7 +69,7 @@ func ReadStatus(ctx context.Context, s *cli.Session, c client.Reader, own string
 	}{
 		{"controller", readInto(&model.Controller, cluster.ControllerOf)}, {"failsafe", readInto(&model.Failsafe, cluster.FailsafeOf)},
 		{"webhook", readInto(&model.Webhook, hasWebhook)}, {"policies", readInto(&policies, cluster.Policies)}, {"namespaces", readInto(&model.Namespaces, inventory.OptedInNamespaces)},
-		{"held pods", readInto(&pods, allOrOwn(own, cluster.HeldPods))}, {"held jobs", readInto(&jobs, allOrOwn(own, cluster.HeldJobs))},
+		{"held pods", readInto(&pods, allOrOwn(own, cluster.HeldPods))},
 		{"held rollouts", readInto(&steps, allOrOwn(own, cluster.HeldSteps))}, {"held nodes", readInto(&model.HeldNodes, cluster.HeldNodes)},
 		{"suspended holds", readInto(&model.Suspended, cluster.Suspensions)}, {"stuck holds", readInto(&model.Stuck, allOrOwn(own, cluster.StuckHolds))},
 		{"accounts", readInto(&budgets, cluster.Budgets)},
@@ -89,7 +87,6 @@ func ReadStatus(ctx context.Context, s *cli.Session, c client.Reader, own string
 	// Empty lists are [] in JSON, not null.
 	reasons := holds.NewReasons(budgets)
 	model.Held = reasons.Groups(pods)
-	model.Held = append(model.Held, view.Each(jobs, func(j batchv1.Job) view.HeldGroup { return reasons.OfJob(&j) })...)
 	model.Held = append(model.Held, steps...)
 	clues := holds.Clues{Groups: model.Held, Budgets: budgets, Now: s.Env.Now(), ControllerDown: !model.Controller.Alive(s.Env.Now()) && controllerRead}
 	clues.Complete(model.Held, pods)

@@ -21,6 +21,7 @@ import (
 	"github.com/pullpace/pace/internal/kube/estimate"
 	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/kube/ruleset"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/redact"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
@@ -66,7 +67,7 @@ func Workload(ctx context.Context, s *cli.Session, c *cluster.Cluster, w workloa
 		return cost, err
 	}
 	s.WarnOfSkew(controller)
-	quote, source, err := quote(ctx, s, c.Client, d, controller.Alive(s.Env.Now()))
+	quote, source, err := quote(ctx, s, c.Client, w, controller.Alive(s.Env.Now()))
 	if err != nil {
 		return cost, err
 	}
@@ -164,11 +165,13 @@ func expectedStart(ctx context.Context, c client.Reader, d *appsv1.Deployment) (
 
 // quote gets a price from the controller. If it gives none, the plugin computes one, which takes the right to list
 // nodes.
-func quote(ctx context.Context, s *cli.Session, c client.Client, d *appsv1.Deployment, controllerWorks bool) (quote v1alpha1.PodQuote, source string, err error) {
+func quote(ctx context.Context, s *cli.Session, c client.Client, w workloads.Workload, controllerWorks bool) (quote v1alpha1.PodQuote, source string, err error) {
+	d := w.Deployment
 	if !controllerWorks {
 		return quoteLocally(ctx, s, c, d, false)
 	}
 	ask := v1alpha1.QuoteAsk{Kind: string(cluster.WorkloadOf(d).Kind), Name: d.Name, Pods: cluster.Replicas(d)}
+	ask.DeadlineSeconds = int32(workload.PodDeadline(w.Object).Seconds())
 	if cluster.WorkloadOf(d).Paced() == nil {
 		ask.Strategy = &d.Spec.Strategy
 	}

@@ -24,7 +24,7 @@ type Workload struct {
 	*appsv1.Deployment
 	Argo    *cluster.Argo // set if it is an Argo Rollout
 	Unknown []string      // what its manifest leaves to others, such as the number of pods
-	// Object is the StatefulSet or DaemonSet that it describes, if that is known.
+	// Object is the StatefulSet, DaemonSet, Job or CronJob that it describes, if that is known.
 	Object client.Object
 }
 

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/e2e/suite"
 )
@@ -86,6 +87,8 @@ func rolloutCases() []stage.Case {
 		stage.NewCase("paced", stage.Options{}, paced),
 		stage.NewCase("left-alone", stage.Options{NotPaced: true, NoBudget: true}, leftAlone),
 		stage.NewCase("jobs", stage.Options{NotPaced: true}, jobs),
+		stage.NewCase("job-short-deadline", stage.Options{}, jobWithDeadline(40*time.Second, 25*time.Second, "")),
+		stage.NewCase("job-long-deadline", stage.Options{}, jobWithDeadline(5*time.Minute, 280*time.Second, core.Repair)).Within(8 * time.Minute).Nightly(),
 		stage.NewCase("limit-cut", stage.Options{}, limitCut).Nightly(),
 		stage.NewCase("foreign-burst", stage.Options{}, foreignBurst),
 		stage.NewCase("deleted-mid-pull", stage.Options{Window: time.Minute}, deletedMidPull(30, 0)),

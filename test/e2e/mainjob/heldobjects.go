@@ -11,9 +11,7 @@ import (
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
-	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -25,11 +23,10 @@ import (
 // heldObjects are objects that are held just as Pace holds them.
 type heldObjects struct {
 	deployment *appsv1.Deployment
-	job        *batchv1.Job
 	node       string
 }
 
-// holdByHand creates a Deployment whose fields Pace changes, a suspended Job and a tainted node.
+// holdByHand creates a Deployment whose fields Pace changes, and a tainted node.
 func holdByHand(ctx context.Context, s *stage.Stage) (heldObjects, error) {
 	b := heldObjects{node: s.Cluster.Nodes()[0].Name()}
 	var err error
@@ -49,17 +46,6 @@ func holdByHand(ctx context.Context, s *stage.Stage) (heldObjects, error) {
 	if _, saved := gate.SavedOf(&imposed); !saved || *imposed.Spec.ProgressDeadlineSeconds != gate.Lifted {
 		return b, fmt.Errorf("no field of a Deployment was changed: %+v, deadline %d", imposed.Annotations, *imposed.Spec.ProgressDeadlineSeconds)
 	}
-	b.job = &batchv1.Job{ObjectMeta: metav1.ObjectMeta{Namespace: s.Name, Name: "suspended",
-		Annotations: map[string]string{v1alpha1.AnnotationSaved: gate.Saved{Suspend: new(false)}.String()}}}
-	b.job.Spec.Suspend = new(true)
-	b.job.Spec.Template.Spec = b.deployment.Spec.Template.Spec
-	b.job.Spec.Template.Spec.Containers = []corev1.Container{{Name: "app", Image: stage.Unmetered}}
-	b.job.Spec.Template.Spec.TopologySpreadConstraints = nil
-	b.job.Spec.Template.Spec.RestartPolicy = corev1.RestartPolicyNever
-	gate.MarkHeld(b.job, time.Now().Add(time.Hour))
-	if err := s.Client.Create(ctx, b.job); err != nil {
-		return b, fmt.Errorf("making a suspended job: %w", err)
-	}
 	var node corev1.Node
 	if err := s.Client.Get(ctx, client.ObjectKey{Name: b.node}, &node); err != nil {
 		return b, fmt.Errorf("reading a node: %w", err)
@@ -77,9 +63,8 @@ func holdByHand(ctx context.Context, s *stage.Stage) (heldObjects, error) {
 func (b heldObjects) awaitFree(ctx context.Context, s *stage.Stage) error {
 	return stage.Poll(ctx, "workloads and nodes to be as they were", func(ctx context.Context) (bool, string, error) {
 		var d appsv1.Deployment
-		var j batchv1.Job
 		var n corev1.Node
-		err := errors.Join(s.Client.Get(ctx, client.ObjectKeyFromObject(b.deployment), &d), s.Client.Get(ctx, client.ObjectKeyFromObject(b.job), &j),
+		err := errors.Join(s.Client.Get(ctx, client.ObjectKeyFromObject(b.deployment), &d),
 			s.Client.Get(ctx, client.ObjectKey{Name: b.node}, &n))
 		if err != nil {
 			return false, "", err
@@ -88,13 +73,10 @@ func (b heldObjects) awaitFree(ctx context.Context, s *stage.Stage) error {
 		if r := d.Spec.Strategy.RollingUpdate; rolloutFields(&d) != "25% 1 600" {
 			wrong = append(wrong, fmt.Sprintf("deployment %s, %s, %d", r.MaxUnavailable, r.MaxSurge, *d.Spec.ProgressDeadlineSeconds))
 		}
-		if *j.Spec.Suspend {
-			wrong = append(wrong, "the job is suspended")
-		}
 		if slices.ContainsFunc(n.Spec.Taints, func(t corev1.Taint) bool { return t.Key == v1alpha1.Taint }) {
 			wrong = append(wrong, "the node is tainted")
 		}
-		for _, o := range []client.Object{&d, &j, &n} {
+		for _, o := range []client.Object{&d, &n} {
 			if o.GetLabels()[v1alpha1.LabelHeld] != "" || o.GetAnnotations()[v1alpha1.AnnotationSaved] != "" {
 				wrong = append(wrong, fmt.Sprintf("%s is marked: %v", o.GetName(), o.GetAnnotations()))
 			}

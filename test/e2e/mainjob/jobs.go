@@ -21,44 +21,74 @@ import (
 	"github.com/pullpace/pace/test/e2e/suite"
 )
 
-// jobDeadline is shorter than the Job "timed" is held.
-const jobDeadline = 40 * time.Second
-
-// jobs holds a Job with a deadline, which must not lose any of its time, one without a deadline,
-// and one that a person releases. A Job that already runs is left alone: its namespace is labelled
-// only then.
-func jobs(ctx context.Context, s *stage.Stage, r *suite.Report) error {
+// jobs holds a Job until its account is resumed, one until a person releases it, and one until it gets a deadline. A Job that
+// already runs is left alone: its namespace is labelled only then.
+func jobs(ctx context.Context, s *stage.Stage, _ *suite.Report) error {
 	if err := startRunningJob(ctx, s); err != nil {
 		return err
 	}
 	if err := errors.Join(labelNamespace(ctx, s, s.Name, v1alpha1.LabelPaceEnabled), s.Pause(ctx)); err != nil {
 		return err
 	}
-	err := errors.Join(makeJob(ctx, s, "timed", 3, jobDeadline), makeJob(ctx, s, "urgent", 1, jobDeadline), makeJob(ctx, s, "plain", 2, 0))
+	err := errors.Join(makeJob(ctx, s, "timed", 3, 0), makeJob(ctx, s, "urgent", 1, 0), makeJob(ctx, s, "plain", 2, 0))
 	if err != nil {
 		return err
 	}
 	if err := awaitHeldJobs(ctx, s); err != nil {
 		return err
 	}
-	if out := s.Kubectl(ctx, "pace", "release", "job/urgent", "-n", s.Name, "--reason", "cannot wait"); out.Code != 0 {
+	if out := s.Kubectl(ctx, "pace", "expedite", "job/urgent", "-n", s.Name, "--reason", "cannot wait"); out.Code != 0 {
 		return errors.New(out.String())
 	}
-	if err := outlastDeadline(ctx, s); err != nil {
+	if out := s.Kubectl(ctx, "patch", "job/timed", "-n", s.Name, "--type=merge", "-p", `{"spec":{"activeDeadlineSeconds":600}}`); out.Code != 0 {
+		return errors.New(out.String())
+	}
+	if _, err := checkCompletes(ctx, s, "timed", core.Repair); err != nil {
 		return err
 	}
 	if err := s.Resume(ctx); err != nil {
 		return err
 	}
-	for _, name := range []string{"urgent", "timed", "plain"} {
-		if _, err = awaitJob(ctx, s, name, "it to complete, with no mark of ours", completed); err != nil {
+	_, urgent := checkCompletes(ctx, s, "urgent", core.Override)
+	_, plain := checkCompletes(ctx, s, "plain", core.Budget)
+	return errors.Join(urgent, plain, checkNeverSuspended(ctx, s), s.CheckNoneRefused())
+}
+
+// jobWithDeadline runs a Job that needs most of its deadline while its account is paused, which holds any other pod. The twin is
+// the same Job in a namespace without Pace. reason is why the pods are released, or empty if they get no gate.
+func jobWithDeadline(deadline, runs time.Duration, reason core.Reason) func(context.Context, *stage.Stage, *suite.Report) error {
+	return func(ctx context.Context, s *stage.Stage, r *suite.Report) error {
+		twin, err := s.OtherNamespace(ctx, "twin", false)
+		if err != nil {
 			return err
 		}
+		if err := errors.Join(s.Pause(ctx), makeJob(ctx, s, "plain", 1, 0)); err != nil {
+			return err
+		}
+		if _, err := s.AwaitPods(ctx, "plain", "the pod of a Job without a deadline to be held", func(pods []corev1.Pod) bool {
+			return stage.Count(pods, stage.HeldFor(core.Paused)) == 1
+		}); err != nil {
+			return err
+		}
+		slow := func(c *corev1.Container) { c.Args = []string{"-exit-after=" + runs.String()} }
+		if err := errors.Join(makeJob(ctx, s, "timed", 2, deadline, slow), makeJob(ctx, twin, "alone", 2, deadline, slow)); err != nil {
+			return err
+		}
+		without, err := checkCompletes(ctx, twin, "alone", "")
+		if err != nil {
+			return fmt.Errorf("without Pace: %w", err)
+		}
+		with, err := checkCompletes(ctx, s, "timed", reason)
+		if err != nil {
+			return err
+		}
+		r.Note("without Pace", without.Status.CompletionTime.Sub(without.Status.StartTime.Time))
+		r.Note("with Pace", with.Status.CompletionTime.Sub(with.Status.StartTime.Time))
+		if with.Generation != 1 || len(with.Annotations) > 0 {
+			return fmt.Errorf("the Job was changed: generation %d, deadline %d s, annotations %v", with.Generation, *with.Spec.ActiveDeadlineSeconds, with.Annotations)
+		}
+		return s.Says(ctx, 0, []string{"NOT HELD", "activeDeadlineSeconds"}, "pace", "explain", "job/timed", "-n", s.Name)
 	}
-	held, err := checkDeadlineKept(ctx, s, "timed", core.Budget)
-	r.Note("held", held)
-	_, urgent := checkDeadlineKept(ctx, s, "urgent", core.Override)
-	return errors.Join(err, urgent, checkNeverSuspended(ctx, s), s.CheckNoneRefused(), s.CheckCharged(6))
 }
 
 // makeJob creates a Job with so many pods at once, each on its own node. They end after a second. A
@@ -127,69 +157,30 @@ func awaitHeldJobs(ctx context.Context, s *stage.Stage) error {
 	)
 }
 
-// outlastDeadline waits until the Job "timed" has been held for longer than its deadline. It
-// returns an error if the Job ended or a pod started. Meanwhile it writes the old deadline again,
-// as tools do that compare the cluster with Git.
-func outlastDeadline(ctx context.Context, s *stage.Stage) error {
-	again := fmt.Sprintf(`{"spec":{"activeDeadlineSeconds":%d}}`, int(jobDeadline.Seconds()))
-	timed, err := awaitJob(ctx, s, "timed", "a hold longer than its deadline", func(j *batchv1.Job) bool {
-		return time.Since(j.CreationTimestamp.Time) > jobDeadline+2*time.Second
-	})
+// checkCompletes waits until a Job ends. It returns an error unless the Job succeeded, and its pods were released for that reason.
+func checkCompletes(ctx context.Context, s *stage.Stage, name string, reason core.Reason) (*batchv1.Job, error) {
+	j, err := awaitJob(ctx, s, name, "it to end", func(j *batchv1.Job) bool { return completed(j) || hasCondition(j, batchv1.JobFailed) })
 	if err != nil {
-		return err
+		return nil, err
 	}
-	if out := s.Kubectl(ctx, "patch", "job", "timed", "-n", s.Name, "--type=merge", "-p", again); out.Code != 0 {
-		return errors.New(out.String())
-	}
-	pods, err := s.Pods(ctx, "timed")
-	if err == nil && (stage.Count(pods, stage.Held) != 3 || len(timed.Status.Conditions) > 0) {
-		err = fmt.Errorf("a Job of three held pods has %d, and conditions %+v", stage.Count(pods, stage.Held), timed.Status.Conditions)
-	}
-	return err
-}
-
-// checkDeadlineKept returns how long the pods of a completed Job waited. It returns an error unless
-// they started for that reason, the deadline was extended by that time, and the Job was never
-// suspended, which the Job controller would have noted.
-func checkDeadlineKept(ctx context.Context, s *stage.Stage, name string, reason core.Reason) (time.Duration, error) {
-	j, err := awaitJob(ctx, s, name, "its status", completed)
-	if err != nil {
-		return 0, err
+	if !completed(j) {
+		return nil, fmt.Errorf("job %s failed: %+v", name, j.Status.Conditions)
 	}
 	pods, err := s.Pods(ctx, name)
-	if err != nil {
-		return 0, err
-	}
-	var errs []error
-	var firstCreated, lastReleased time.Time
 	for _, p := range pods {
-		if created := p.CreationTimestamp.Time; firstCreated.IsZero() || created.Before(firstCreated) {
-			firstCreated = created
-		}
-		mark, err := v1alpha1.ParseReleaseMark(p.Annotations[v1alpha1.AnnotationRelease])
-		if err != nil || mark.Reason != string(reason) {
-			errs = append(errs, fmt.Errorf("pod %s was let go for %q, %v; want %s", p.Name, mark.Reason, err, reason))
-		}
-		if mark.Time.After(lastReleased) {
-			lastReleased = mark.Time
+		mark, _ := v1alpha1.ParseReleaseMark(p.Annotations[v1alpha1.AnnotationRelease]) // zero if the pod had no gate
+		if mark.Reason != string(reason) {
+			err = errors.Join(err, fmt.Errorf("pod %s was released for %q, want %q", p.Name, mark.Reason, reason))
 		}
 	}
-	held := lastReleased.Sub(firstCreated)
-	// The wait ends when the controller sees the last pod start, and before the Job ends.
-	shortest, longest := jobDeadline+held.Truncate(time.Second), jobDeadline+j.Status.CompletionTime.Sub(j.CreationTimestamp.Time)+slack
-	if got := time.Duration(*j.Spec.ActiveDeadlineSeconds) * time.Second; got < shortest || got > longest {
-		errs = append(errs, fmt.Errorf("job %s has a deadline of %s, want %s to %s", name, got, shortest, longest))
-	}
-	if slices.ContainsFunc(j.Status.Conditions, func(c batchv1.JobCondition) bool { return c.Type == batchv1.JobSuspended }) {
-		errs = append(errs, fmt.Errorf("job %s was suspended: %+v", name, j.Status.Conditions))
-	}
-	return held, errors.Join(errs...)
+	return j, err
 }
 
-// completed reports whether a Job succeeded and has no mark of Pace left.
-func completed(j *batchv1.Job) bool {
-	return j.Annotations[v1alpha1.AnnotationSaved] == "" && slices.ContainsFunc(j.Status.Conditions, func(c batchv1.JobCondition) bool {
-		return c.Type == batchv1.JobComplete && c.Status == corev1.ConditionTrue
+func completed(j *batchv1.Job) bool { return hasCondition(j, batchv1.JobComplete) }
+
+func hasCondition(j *batchv1.Job, condition batchv1.JobConditionType) bool {
+	return slices.ContainsFunc(j.Status.Conditions, func(c batchv1.JobCondition) bool {
+		return c.Type == condition && c.Status == corev1.ConditionTrue
 	})
 }
 

@@ -95,7 +95,7 @@ func backAndForth(ctx context.Context, s *stage.Stage, earlier ground.Earlier, r
 		if err := errors.Join(v.Await(ctx, "new-"+batch, "late-"+batch), v.awaitRestored(ctx, "late-"+batch)); err != nil {
 			return err
 		}
-		if _, err := awaitJob(ctx, s, "job-"+batch, "it to complete, with no mark of ours", completed); err != nil {
+		if _, err := awaitJob(ctx, s, "job-"+batch, "it to complete", completed); err != nil {
 			return err
 		}
 	}
@@ -110,7 +110,7 @@ type versions struct {
 }
 
 // startBatch creates what the installed version holds: a rollout that deletes first and has little
-// time, new pods, and a Job with a deadline.
+// time, new pods, and a Job.
 func (v *versions) startBatch(ctx context.Context, batch string) error {
 	late := "late-" + batch
 	if err := v.Push(ctx, v.Image(late)); err != nil {
@@ -119,7 +119,7 @@ func (v *versions) startBatch(ctx context.Context, batch string) error {
 	if out := v.Kubectl(ctx, "set", "image", "deploy/"+late, "app="+v.Image(late), "-n", v.Name); out.Code != 0 {
 		return fmt.Errorf("rolling out: %s", out)
 	}
-	if err := errors.Join(v.Deploy(ctx, "new-"+batch, stage.Nodes), makeJob(ctx, v.Stage, "job-"+batch, 1, jobDeadline)); err != nil {
+	if err := errors.Join(v.Deploy(ctx, "new-"+batch, stage.Nodes), makeJob(ctx, v.Stage, "job-"+batch, 1, 0)); err != nil {
 		return err
 	}
 	for app, n := range map[string]int{late: 1, "new-" + batch: stage.Nodes} {

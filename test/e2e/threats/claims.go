@@ -79,10 +79,12 @@ func (t *targets) claimsOfBoth() []claim {
 		cannot("scale, pause or delete a workload outside `pullpace-system`",
 			patch(t.in.deployment, `{"spec":{"replicas":1}}`),
 			patch(t.in.replicaSet, `{"spec":{"replicas":1}}`),
-			patch(t.in.job, `{"spec":{"parallelism":2}}`),
 			patch(t.in.deployment, `{"spec":{"paused":true}}`),
 			patch(&appsv1.StatefulSet{ObjectMeta: named(t.name, "any")}, `{"spec":{"replicas":0}}`),
 			remove(t.in.deployment)),
+		cannot("change a Job",
+			patch(t.in.job, `{"spec":{"parallelism":2}}`),
+			patch(t.in.job, `{"spec":{"activeDeadlineSeconds":900}}`)),
 		cannot("change the owners or finalizers of an object",
 			patch(t.in.pod, `{"metadata":{"ownerReferences":[{"apiVersion":"pullpace.dev/v1alpha1","kind":"PrePull","name":"a","uid":"a","controller":true}]}}`),
 			patch(t.in.deployment, `{"metadata":{"finalizers":["example.com/stay"]}}`)),
@@ -127,7 +129,6 @@ func holds(o *objects) []attempt {
 		patch(o.pod, deletionMarks),
 		patch(o.deployment, `{"metadata":{"annotations":{"pullpace.dev/saved":"{\"begin\":true}"}}}`),
 		patch(o.deployment, `{"spec":{"progressDeadlineSeconds":900,"strategy":{"rollingUpdate":{"maxUnavailable":0}}}}`),
-		patch(o.job, `{"spec":{"activeDeadlineSeconds":900}}`),
 	}
 }
 
