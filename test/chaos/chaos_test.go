@@ -3,6 +3,8 @@
 package main
 
 import (
+	"encoding/json"
+	"fmt"
 	"testing"
 	"time"
 
@@ -11,6 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/test/cluster"
 )
 
 var start = time.Date(2026, 3, 2, 14, 0, 0, 0, time.UTC)
@@ -85,6 +88,45 @@ func TestWatcherSeesHoldsOutliveTheirBound(t *testing.T) {
 	}
 	if late := w.overdue(second(62).Add(overdueAfter)); len(late) > 0 {
 		t.Errorf("told twice: %v", late)
+	}
+}
+
+func TestWatcherSeesPaceEvictARunningPod(t *testing.T) {
+	t.Parallel()
+	running := &corev1.Pod{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "db-0"},
+		Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "app"}}},
+		Status:     corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{Name: "app", State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}}},
+	}
+	evicted := running.DeepCopy()
+	evicted.Status.Conditions = []corev1.PodCondition{{
+		Type: corev1.DisruptionTarget, Status: corev1.ConditionTrue, Reason: "EvictionByEvictionAPI", LastTransitionTime: metav1.NewTime(second(10)),
+	}}
+	const pace = "system:serviceaccount:pullpace-system:pacer"
+	for name, tc := range map[string]struct {
+		user, pod    string
+		second, code int
+		want         int
+	}{
+		"by Pace":                 {pace, "db-0", 10, 201, 1},
+		"by a drain":              {"admin", "db-0", 10, 201, 0},
+		"Pace's request failed":   {pace, "db-0", 10, 409, 0},
+		"Pace took another pod":   {pace, "db-1", 10, 201, 0},
+		"Pace took its successor": {pace, "db-0", 30, 201, 0},
+		"Pace took an earlier":    {pace, "db-0", 5, 201, 0},
+	} {
+		line := fmt.Sprintf(`{"user": {"username": %q}, "objectRef": {"resource": "pods", "subresource": "eviction", "namespace": "shop", "name": %q},
+			"requestReceivedTimestamp": "2026-03-02T14:00:%02[3]d.250000Z", "stageTimestamp": "2026-03-02T14:00:%02[3]d.270000Z", "responseStatus": {"code": %d}}`,
+			tc.user, tc.pod, tc.second, tc.code)
+		var request cluster.AuditEntry
+		if err := json.Unmarshal([]byte(line), &request); err != nil {
+			t.Fatal(err)
+		}
+		w := newWatcher(nil)
+		w.noteEviction(running, evicted)
+		if byPace, _ := w.evictedAfterRunning([]cluster.AuditEntry{request}); len(byPace) != tc.want {
+			t.Errorf("%s: Pace has evicted %v, want %d pods", name, byPace, tc.want)
+		}
 	}
 }
 

@@ -228,6 +228,7 @@ func (r *round) uninstall(ctx context.Context) {
 
 // judge compares the round with what Pace promises.
 func (r *round) judge(ctx context.Context) {
+	r.checkEvictions()
 	for _, s := range r.stages {
 		entries := s.Registry.Log().Entries(s.Own())
 		if highest, since := registry.Busiest(entries, s.Options.Window); highest > s.Options.Limit {

@@ -38,7 +38,8 @@ type watcher struct {
 	mu   sync.Mutex
 	pods map[types.UID]*podHistory
 	// floors has namespace/name as its keys.
-	floors map[string]*readyFloor
+	floors    map[string]*readyFloor
+	evictions []eviction
 }
 
 // podHistory is what is known about a pod.
@@ -91,8 +92,11 @@ func (w *watcher) start(ctx context.Context, c kubernetes.Interface) error {
 	factory := informers.NewSharedInformerFactory(c, 0)
 	pods, deployments := factory.Core().V1().Pods().Informer(), factory.Apps().V1().Deployments().Informer()
 	if _, err := pods.AddEventHandler(cache.ResourceEventHandlerFuncs{
-		AddFunc:    func(o any) { w.pod(o, false, time.Now()) },
-		UpdateFunc: func(_, o any) { w.pod(o, false, time.Now()) },
+		AddFunc: func(o any) { w.pod(o, false, time.Now()) },
+		UpdateFunc: func(old, o any) {
+			w.noteEviction(old.(*corev1.Pod), o.(*corev1.Pod))
+			w.pod(o, false, time.Now())
+		},
 		DeleteFunc: func(o any) { w.pod(o, true, time.Now()) },
 	}); err != nil {
 		return fmt.Errorf("watching pods: %w", err)

@@ -13,6 +13,7 @@ import (
 	"os"
 	"slices"
 	"sync"
+	"time"
 )
 
 // AuditEntry is a write that the API server has logged.
@@ -22,14 +23,18 @@ type AuditEntry struct {
 		Username string `json:"username"`
 	} `json:"user"`
 	Object struct {
-		Resource  string `json:"resource"`
-		Namespace string `json:"namespace"`
-		Name      string `json:"name"`
+		Resource    string `json:"resource"`
+		Subresource string `json:"subresource"`
+		Namespace   string `json:"namespace"`
+		Name        string `json:"name"`
 	} `json:"objectRef"`
 	Response struct {
+		Code int `json:"code"`
 		// Message says why a write failed.
 		Message string `json:"message"`
 	} `json:"responseStatus"`
+	ReceivedAt time.Time `json:"requestReceivedTimestamp"`
+	AnsweredAt time.Time `json:"stageTimestamp"`
 	// Annotations were added by admission. Their keys begin with the webhook's name.
 	Annotations map[string]string `json:"annotations"`
 }

@@ -4,11 +4,19 @@ package main
 
 import (
 	"cmp"
+	"context"
+	"errors"
 	"slices"
 	"testing"
+	"time"
 
+	policyv1 "k8s.io/api/policy/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/twins/history"
 	"github.com/pullpace/pace/test/twins/play"
+	"github.com/pullpace/pace/test/virtual/cluster"
 )
 
 // A fixed history is played for every change. Only its invariants count, because times depend on chance.
@@ -43,6 +51,7 @@ func regressions() []fixed {
 		{name: "a daemon's pod is unready, and only a probe fails", history: "daemonset replicas=3 pod-quota: break 4s unready-other 20s release"},
 		{name: "a released pod outlasts the controller", history: "statefulset replicas=2 stop=40s max-unavailable: release 20s controller-stops 7s revert"},
 		{name: "a Recreate set is sound", history: "statefulset-recreate replicas=3: release"},
+		{name: "a packed service gets its quota back", history: "rolling replicas=2 reported=20/7m: release 30s spend-quota 40s scale=6 14m"},
 		{name: "the failsafe's update is rejected", history: "statefulset replicas=3: break 10s webhook-rejects controller-stops 10s release 6m"},
 	}
 }
@@ -123,6 +132,23 @@ func TestHistories(t *testing.T) {
 		report := p.play(t, trial)
 		if !slices.Contains(report.Result.Violations, play.Violation{Fault: play.LosesPod, Detail: "app-2"}) {
 			t.Errorf("the invariant has missed the loss: %v %v\n%s", report.Result.Violations, report.Err, report.Trace)
+		}
+	})
+	t.Run("an eviction that no step asked for breaks an invariant", func(t *testing.T) {
+		h := fixed{history: "statefulset replicas=3: scale=3 10m"}.trial(t).History
+		var result play.Result
+		err := p.lab.Run(t, cluster.Options{Nodes: play.NodesFor(h), Kubernetes: newestKubernetes}, func(ctx context.Context, c *cluster.Cluster) (err error) {
+			evicted := make(chan error)
+			go func() {
+				_, clientset := c.Clients()
+				pod := metav1.ObjectMeta{Namespace: "history-pace", Name: "app-1"}
+				evicted <- errors.Join(stage.Pass(ctx, 5*time.Minute), clientset.PolicyV1().Evictions(pod.Namespace).Evict(ctx, &policyv1.Eviction{ObjectMeta: pod}))
+			}()
+			result, err = play.Play(ctx, c, h, play.Options{Name: "history", EndsWithin: endsWithin, Trace: &play.Trace{}})
+			return errors.Join(err, <-evicted)
+		})
+		if err != nil || !slices.Contains(result.Violations, play.Violation{Fault: play.RestartsPod, Detail: "app-1"}) {
+			t.Errorf("the invariant has missed the eviction: %v %v", result.Violations, err)
 		}
 	})
 }

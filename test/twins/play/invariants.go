@@ -27,6 +27,7 @@ const (
 	BlocksDrain   Fault = "blocks a drain beyond maxDrainHold"
 	DeniesInVain  Fault = "denies a safe eviction"
 	UndoesWrongly Fault = "misleads rollout undo"
+	RestartsPod   Fault = "evicts a pod that has run"
 )
 
 // A Violation is a broken invariant.
@@ -56,6 +57,8 @@ type guard struct {
 	// excused has the pods that a step has removed, and surplus is how many more may go for a scale-down.
 	excused map[types.UID]bool
 	surplus int
+	// evictedBySteps has the pods whose eviction the history has asked for.
+	evictedBySteps map[types.UID]bool
 	// version is the wanted one, and isBroken whether it lacks its image or its ServiceAccount.
 	version  int
 	isBroken bool
@@ -78,7 +81,10 @@ type denial struct {
 }
 
 func newGuard(h history.History, trace func(string)) guard {
-	return guard{history: h, trace: trace, running: map[types.UID]*corev1.Pod{}, excused: map[types.UID]bool{}, denials: map[string]denial{}}
+	return guard{
+		history: h, trace: trace,
+		running: map[types.UID]*corev1.Pod{}, excused: map[types.UID]bool{}, evictedBySteps: map[types.UID]bool{}, denials: map[string]denial{},
+	}
 }
 
 // report keeps the first violation of each kind.
@@ -114,6 +120,18 @@ func (g *guard) notePace(verb history.Verb) {
 		g.freedBy = time.Now().Add(v1alpha1.FailsafeWithin)
 	case history.PaceStarts:
 		g.freedBy = time.Time{}
+	}
+}
+
+func (g *guard) noteEvicted(p *corev1.Pod) {
+	g.excuse(p)
+	g.evictedBySteps[p.UID] = true
+}
+
+// checkEviction judges the eviction of a pod whose main container has run. Only the steps and Pace use the Eviction API.
+func (g *guard) checkEviction(p *corev1.Pod) {
+	if !g.evictedBySteps[p.UID] {
+		g.report(RestartsPod, p.Name)
 	}
 }
 

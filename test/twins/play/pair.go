@@ -94,6 +94,7 @@ func (p *pair) play(ctx context.Context) (Result, error) {
 			return Result{}, err
 		}
 	}
+	p.paced.checkEvictions()
 	p.paced.outcome.Throttled = p.paced.throttled()
 	p.twin.outcome.Throttled = p.twin.throttled()
 	return p.result(), nil

@@ -88,7 +88,7 @@ func (s *side) evict(ctx context.Context, pod *corev1.Pod) (deniedByPace bool, e
 	err = clientset.PolicyV1().Evictions(pod.Namespace).Evict(ctx, &policyv1.Eviction{ObjectMeta: objectMeta(pod.Namespace, pod.Name)})
 	switch {
 	case err == nil:
-		s.guard.excuse(pod)
+		s.guard.noteEvicted(pod)
 	case !apierrors.IsTooManyRequests(err):
 		return false, client.IgnoreNotFound(err)
 	case strings.Contains(err.Error(), "evictions."+v1alpha1.Group):

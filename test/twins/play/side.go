@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -41,6 +42,9 @@ type side struct {
 	// changed is set when a pod changes, or a step is taken.
 	changed  atomic.Bool
 	lookedAt time.Time
+	// evicted has the pods that were evicted after they had run, until the guard has judged them.
+	evictedMu sync.Mutex
+	evicted   []*corev1.Pod
 	// webhook is another team's. nil: the history has none.
 	webhook *stage.Webhook
 
@@ -106,8 +110,12 @@ func (s *side) watch(ctx context.Context, namespace string) error {
 		}
 	}
 	_, err := pods.AddEventHandler(cache.ResourceEventHandlerFuncs{
-		AddFunc:    func(pod any) { note("", describe(pod.(*corev1.Pod))) },
-		UpdateFunc: func(old, pod any) { note(describe(old.(*corev1.Pod)), describe(pod.(*corev1.Pod))) },
+		AddFunc: func(pod any) { note("", describe(pod.(*corev1.Pod))) },
+		UpdateFunc: func(old, pod any) {
+			before, after := old.(*corev1.Pod), pod.(*corev1.Pod)
+			s.noteEviction(before, after)
+			note(describe(before), describe(after))
+		},
 		DeleteFunc: func(pod any) {
 			name, _ := cache.DeletionHandlingObjectToName(pod) // cannot fail for a pod
 			note("", name.Name+" is gone")
@@ -115,6 +123,24 @@ func (s *side) watch(ctx context.Context, namespace string) error {
 	})
 	go pods.RunWithContext(ctx)
 	return err
+}
+
+// noteEviction takes each update, because an evicted pod can be gone before the next look.
+func (s *side) noteEviction(before, after *corev1.Pod) {
+	s.evictedMu.Lock()
+	defer s.evictedMu.Unlock()
+	if stage.EvictsPodThatRan(before, after) {
+		s.evicted = append(s.evicted, after)
+	}
+}
+
+func (s *side) checkEvictions() {
+	s.evictedMu.Lock()
+	defer s.evictedMu.Unlock()
+	for _, p := range s.evicted {
+		s.guard.checkEviction(p)
+	}
+	s.evicted = nil
 }
 
 func stageOptions(h history.History, paced bool) stage.Options {
@@ -206,6 +232,7 @@ func (s *side) look(ctx context.Context) error {
 	}
 	s.lookedAt = time.Now()
 	err := errors.Join(s.deleteLeftPods(ctx), s.setReadinessGates(ctx), s.continueDrain(ctx))
+	s.checkEvictions()
 	s.guard.checkPods(s.pods(isLive), s.wanted, s.broken)
 	s.state = state{isRolledOut: s.drain == nil && len(s.unreadyUntil) == 0}
 	s.addToState(app, s.wanted.replicas, s.wanted.version.number)
