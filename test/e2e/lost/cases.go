@@ -14,11 +14,16 @@ import (
 	"github.com/pullpace/pace/test/registry"
 )
 
-const nodes = 6
+const (
+	nodes = 6
+	// window keeps the wait for quota above the five minutes for which Pace packs pods beyond a sound spread. It is no longer, because
+	// Pace probes an idle account only 12 times in a window.
+	window = 15 * time.Minute
+)
 
 // Plans returns the suite.
 func Plans() []stage.Plan {
-	quota := stage.Options{Limit: nodes + soundNodes, Window: stage.PackingWindow}
+	quota := stage.Options{Limit: nodes + soundNodes, Window: window}
 	return stage.Setup{Machines: nodes}.Alone("it takes nodes away, also those of the controller",
 		stage.NewCase("drained", quota, drainDeployment).Measured(),
 		stage.NewCase("drained-unaware", quota, drainUnaware).Measured(),

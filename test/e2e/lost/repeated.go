@@ -57,7 +57,7 @@ func loseRepeatedly(ctx context.Context, lab *stage.Lab, r *suite.Report) error 
 		r.Note("429", refused)
 	}()
 	for i := range losses {
-		s, err := lab.New(ctx, fmt.Sprintf("%s-loss-%d", lab.Case, i+1), stage.Options{Limit: 12, Window: stage.PackingWindow})
+		s, err := lab.New(ctx, fmt.Sprintf("%s-loss-%d", lab.Case, i+1), stage.Options{Limit: 12, Window: window})
 		if err != nil {
 			return err
 		}

@@ -59,10 +59,6 @@ const (
 	Window = 10 * time.Second
 )
 
-// PackingWindow makes the wait for quota long enough for Pace to pack pods beyond a sound spread, for the first five minutes of a case.
-// It is no longer, because Pace probes an idle account only 12 times in a window.
-const PackingWindow = 15 * time.Minute
-
 // Stage is the corner of one case. Its namespace and its PullBudget have its name, and its registry
 // host begins with it.
 type Stage struct {
