@@ -95,33 +95,31 @@ func hourlyBudget(pulls int64) *v1alpha1.PullBudget {
 	return b
 }
 
-func rebalancingPolicy() *v1alpha1.PacePolicy {
-	p := shop.Policy()
-	p.Spec.Placement = v1alpha1.InstalledPlacement()
-	p.Spec.Placement.SpareCopies = false
-	return p
-}
-
-// Eight pods with an emptyDir get two pulls. Their Deployment is warned once, however many pods share a node.
-func TestPackingThatLastsIsAnnounced(t *testing.T) {
+// Seven pods get two pulls. Their Deployment is warned once, and a scale-down will take turns between the two nodes.
+func TestPackingBeyondASoundSpreadIsAnnouncedAndSurvivesAScaleDown(t *testing.T) {
 	t.Parallel()
-	for hasEmptyDir, want := range map[bool]int{true: 1, false: 0} {
-		objects := []client.Object{hourlyBudget(2), rebalancingPolicy(), shop.Namespace(nil), shop.Deployment()}
-		for i := range 8 {
-			objects = append(objects, readyNode(fmt.Sprint("n", i)), shop.Pod(i, func(p *corev1.Pod) {
-				if hasEmptyDir {
-					p.Spec.Volumes = []corev1.Volume{{Name: "data", VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}}}
-				}
-			}))
-		}
-		b := makeBench(t, interceptor.Funcs{}, objects...)
-		for range 4 {
-			b.mustTake(settled)
-		}
-		said := strings.Join(b.newEvents(), "\n")
-		if got := strings.Count(said, "Warning PackedUntilRollout "); got != want || gate.Gated(b.pod(7)) {
-			t.Errorf("emptyDir %t: %d warnings, want %d and all pods released:\n%s", hasEmptyDir, got, want, said)
-		}
+	objects := []client.Object{hourlyBudget(2), shop.Policy(), shop.Namespace(nil), shop.Deployment()}
+	for i := range 7 {
+		objects = append(objects, readyNode(fmt.Sprint("n", i)), shop.Pod(i))
+	}
+	b := makeBench(t, interceptor.Funcs{}, objects...)
+	for range 4 {
+		b.mustTake(settled)
+	}
+	if said := strings.Join(b.newEvents(), "\n"); strings.Count(said, "Warning PackedUntilRollout ") != 1 {
+		t.Errorf("said %q, want one warning", said)
+	}
+	costs := map[string][]string{}
+	for i := range 7 {
+		pod := b.pod(i)
+		costs[pod.Status.NominatedNodeName] = append(costs[pod.Status.NominatedNodeName], pod.Annotations[corev1.PodDeletionCost])
+	}
+	var got []string
+	for _, onNode := range costs {
+		got = append(got, strings.Join(slices.Sorted(slices.Values(onNode)), ","))
+	}
+	if slices.Sort(got); !slices.Equal(got, []string{",-1,-2", ",-1,-2,-3"}) {
+		t.Errorf("the deletion costs by node are %v, want none for the first pod of each, and then -1, -2 and -3", costs)
 	}
 }
 
@@ -146,7 +144,7 @@ func TestPodsFollowTheirImageWhenQuotaIsShort(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			objects := []client.Object{hourlyBudget(int64(tc.nodes)), rebalancingPolicy(), shop.Namespace(nil)}
+			objects := []client.Object{hourlyBudget(int64(tc.nodes)), shop.Policy(), shop.Namespace(nil)}
 			var hosts []string
 			for i := range 8 {
 				hosts = append(hosts, fmt.Sprint("n", i))

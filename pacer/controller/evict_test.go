@@ -144,3 +144,73 @@ func TestARefusedPodMovesToANodeThatHasItsImage(t *testing.T) {
 		t.Errorf("said %q, want why it was evicted", said)
 	}
 }
+
+// throttledBesideACache returns a cluster where a pod is throttled on n1, and n2 has its image.
+func throttledBesideACache() []client.Object {
+	refused := shop.Pod(1, pullRefused)
+	warm := readyNode("n2")
+	warm.Status.Images = []corev1.ContainerImage{{Names: []string{refused.Spec.Containers[0].Image}}}
+	return []client.Object{shop.Namespace(nil), shop.Policy(), hourlyBudget(1), shop.ReplicaSet("v1", 1), readyNode("n1"), warm, refused}
+}
+
+// The pod starts after the controller's cache has seen it.
+func TestAPodThatStartsAtTheLastMomentStays(t *testing.T) {
+	t.Parallel()
+	for starts, want := range map[bool]int{true: 1, false: 0} {
+		b := makeBench(t, interceptor.Funcs{}, throttledBesideACache()...)
+		if pod := b.pod(1); starts {
+			runningOn("n1")(pod)
+			if err := b.client.Status().Update(t.Context(), pod); err != nil {
+				t.Fatal(err)
+			}
+		}
+		b.mustTake(settled)
+		if pods := b.list(&corev1.Pod{}); len(pods) != want {
+			t.Errorf("the pod starts: %t: %d pods are left, want %d", starts, len(pods), want)
+		}
+	}
+}
+
+// The API server does not answer an eviction until the turn is over, as while client-go retries a 429.
+func TestASlowEvictionDoesNotDelayTheTurn(t *testing.T) {
+	t.Parallel()
+	turnDone := make(chan struct{})
+	var turnCameFirst, hasDeadline bool
+	slow := interceptor.Funcs{SubResourceCreate: func(ctx context.Context, _ client.Client, _ string, _, _ client.Object, _ ...client.SubResourceCreateOption) error {
+		_, hasDeadline = ctx.Deadline()
+		select {
+		case <-turnDone:
+			turnCameFirst = true
+		case <-time.After(time.Minute): // only ends the test if the turn waits for the eviction
+		}
+		return apierrors.NewTooManyRequests("the disruption budget is still being processed", 10)
+	}}
+	b := makeBench(t, slow, throttledBesideACache()...)
+	b.clock.Step(settled)
+	if _, err := b.turn.take(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	close(turnDone)
+	b.turn.evictor.running.Wait()
+	b.turn.prober.Wait()
+	if !turnCameFirst || !hasDeadline {
+		t.Errorf("the turn ended before the eviction: %t; the eviction has a deadline: %t; want both", turnCameFirst, hasDeadline)
+	}
+	if failed := shop.Scrape(b.metrics)["pullpace_eviction_errors_total{}"]; failed != 1 {
+		t.Errorf("%v failed evictions are counted, want 1", failed)
+	}
+}
+
+func TestNoPodIsEvictedBeforeThatIsOnRecord(t *testing.T) {
+	t.Parallel()
+	unwritable := interceptor.Funcs{SubResourcePatch: func(context.Context, client.Client, string, client.Object, client.Patch, ...client.SubResourcePatchOption) error {
+		return apierrors.NewServiceUnavailable("etcd has no leader")
+	}}
+	b := makeBench(t, unwritable, throttledBesideACache()...)
+	if err := b.take(settled); err == nil || !strings.Contains(err.Error(), "recording 1 evictions") {
+		t.Errorf("the turn ended with %v, want that the eviction was not recorded", err)
+	}
+	if pods := b.list(&corev1.Pod{}); len(pods) != 1 {
+		t.Errorf("%d pods are left, want the one", len(pods))
+	}
+}

@@ -18,7 +18,7 @@ import (
 )
 
 func threeHeldPods(t *testing.T, funcs interceptor.Funcs) *bench {
-	return makeBench(t, funcs, shop.Budget(0), rebalancingPolicy(), shop.Namespace(nil), shop.Deployment(), shop.Pod(0), shop.Pod(1), shop.Pod(2))
+	return makeBench(t, funcs, shop.Budget(0), shop.Policy(), shop.Namespace(nil), shop.Deployment(), shop.Pod(0), shop.Pod(1), shop.Pod(2))
 }
 
 // requestNodesFor acts on a decision that wants nodes for that many of the three pods, and returns the marked ones.

@@ -66,7 +66,7 @@ func TestPodsThatCannotBePlacedArePricedOneByOne(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			objects := []client.Object{hourlyBudget(3), rebalancingPolicy(), shop.Namespace(nil)}
+			objects := []client.Object{hourlyBudget(3), shop.Policy(), shop.Namespace(nil)}
 			for i := range tc.nodes {
 				objects = append(objects, readyNode(fmt.Sprint("n", i)))
 			}
@@ -105,7 +105,7 @@ func TestAPullThatEndsDuringASlowTurnGetsItsTruePrice(t *testing.T) {
 	t.Parallel()
 	budget := shop.Budget(0)
 	budget.Spec.Limit = nil
-	b := makeBench(t, interceptor.Funcs{}, budget, rebalancingPolicy(), shop.Namespace(nil), readyNode("a"), readyNode("b"), readyNode("c"), readyNode("d"))
+	b := makeBench(t, interceptor.Funcs{}, budget, shop.Policy(), shop.Namespace(nil), readyNode("a"), readyNode("b"), readyNode("c"), readyNode("d"))
 	b.registry.answer = quota.Observation{Status: 200, Header: quota.Header{Limit: 3, HasLimit: true, Remaining: 3, HasRemaining: true, Window: time.Hour}}
 	for range 3 {
 		b.mustTake(10 * time.Second)

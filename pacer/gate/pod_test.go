@@ -118,3 +118,17 @@ func TestAPodFromASavedManifestIsNeitherHeldNorSentAnywhere(t *testing.T) {
 		}
 	}
 }
+
+func TestAReleaseKeepsTheDeletionCostOfTheOwner(t *testing.T) {
+	t.Parallel()
+	for own, want := range map[string]string{"": "-2", "0": "0", "100": "100"} {
+		pod := &corev1.Pod{}
+		Hold(pod, time.Time{}, time.Hour)
+		if own != "" {
+			pod.Annotations[corev1.PodDeletionCost] = own
+		}
+		if Release(pod, Letting{DeletionCost: -2}); pod.Annotations[corev1.PodDeletionCost] != want {
+			t.Errorf("with the cost %q, the annotations become %v, want the cost %s", own, pod.Annotations, want)
+		}
+	}
+}

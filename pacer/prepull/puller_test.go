@@ -449,26 +449,27 @@ func TestOneNodeIsSingular(t *testing.T) {
 	}
 }
 
-// Copies that Pace made end with Enforce mode. A person's PrePull goes on in every mode.
-func TestUnfinishedCopiesEndWithEnforceMode(t *testing.T) {
+func TestOnlyTheSpareCopiesThatPaceMadeAreRemoved(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {
-		mode       v1alpha1.Mode
-		madeByPace bool
-		stays      bool
+		name                 string
+		madeByPace, finished bool
+		stays                bool
 	}{
-		"copies in Enforce mode":    {mode: v1alpha1.Enforce, madeByPace: true, stays: true},
-		"copies in Shadow mode":     {mode: v1alpha1.Shadow, madeByPace: true},
-		"copies in Off mode":        {mode: v1alpha1.Off, madeByPace: true},
-		"a person's in Shadow mode": {mode: v1alpha1.Shadow, stays: true},
+		"unfinished copies":       {name: "spare-1", madeByPace: true},
+		"finished copies":         {name: "spare-1", madeByPace: true, finished: true},
+		"a person's of that name": {name: "spare-1", stays: true},
+		"another with the label":  {name: "web", madeByPace: true, stays: true},
 	} {
-		policy := shop.Policy()
-		policy.Spec.Mode = tc.mode
 		prePull := makePrePull()
+		prePull.Name = tc.name
 		if tc.madeByPace {
 			prePull.Labels = map[string]string{v1alpha1.LabelManagedBy: v1alpha1.ManagedByPace}
 		}
-		w := makeWorld(t, append(nodes(3), policy, shop.Deployment(), prePull)...)
+		if tc.finished {
+			prePull.Status.FinishedAt = new(metav1.NewTime(shop.Start))
+		}
+		w := makeWorld(t, append(nodes(3), shop.Policy(), shop.Deployment(), prePull)...)
 		if err := w.puller.look(t.Context()); err != nil {
 			t.Fatal(err)
 		}

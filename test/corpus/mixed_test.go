@@ -134,16 +134,13 @@ func TestADayShrinksToWhatItsHarmNeeds(t *testing.T) {
 
 func TestEachFeatureIsTurnedOffAlone(t *testing.T) {
 	t.Parallel()
-	const allOn = "placement: {spareCopies: true, rebalance: true}"
 	for _, f := range features() {
-		s, err := scenario.With([]byte(newMixedDay(3).scenario(100, allOn)), f.edits(allOn)...)
+		s, err := scenario.With([]byte(newMixedDay(3).scenario(100, "placement: {}")), f.edit())
 		if err != nil {
 			t.Fatalf("%s: %v", f.name, err)
 		}
 		policy := s.Spec.Policies[1].Pace.Policy
 		off := map[string]bool{
-			"spare copies":  !policy.Placement.SpareCopies,
-			"rebalancing":   !policy.Placement.Rebalance,
 			"packing":       policy.Placement.Follow == "Never",
 			"the guard":     policy.Placement.NewNodes == "Never",
 			"pulling first": policy.PullFirst != nil && policy.PullFirst.Rollouts == "Never",

@@ -131,11 +131,6 @@ func mistakesOfTheSimulator() []difference {
 			return m.simulated == true && p.reached > 0 && !slices.ContainsFunc(p.containers, func(c containerState) bool { return c.failure != "" })
 		},
 	}, {
-		name:   "settled Job",
-		reason: "The simulator calls a Job settled when its pods are ready. No pod of a Job is evicted either way.",
-		fields: []string{"Group.Owner.Settled"},
-		when:   func(m mismatch, _ *cluster) bool { return isOfJob(m.subject) },
-	}, {
 		name:   "order of holds",
 		reason: "The simulator repeats its last decision, although the groups that wait have changed places. None of them is released either way.",
 		fields: []string{staleDecision},
@@ -178,10 +173,6 @@ func differencesOutOfSight() []difference {
 		name: "admission",
 		reason: "The webhook does not gate a pod whose images are on every node. The simulator gates it for one turn. " +
 			"The test checks only that the policy lets the webhook gate what the simulator gates.",
-	}, {
-		name: "looks for rebalancing",
-		reason: "The controller looks at how workloads are spread every minute. The simulator leaves out the looks that can find nothing, " +
-			"so its next one can come at another second.",
 	}, {
 		name: "new leader",
 		reason: "A simulated leader gets the state of its predecessor's last instant. A real one reads the last status that was written, " +

@@ -102,7 +102,7 @@ spec:
   workloads: [{name: web, replicas: 2, containers: [{image: web}]}]
   timeline: [{at: 1m, addNodes: {pool: main, count: 4}}, {at: 10m, scale: {workload: web, replicas: 6}}]
   faults: [{at: 0s, for: 30m, imageFailure: {image: web, mode: %s}}]
-  policies: [{name: pace, pace: {policy: {mode: Enforce, placement: {rebalance: true}}}}]
+  policies: [{name: pace, pace: {policy: {mode: Enforce}}}]
 `
 
 func TestTheSimulatorFollowsALostImageAsTheControllerDoes(t *testing.T) {
@@ -112,10 +112,8 @@ func TestTheSimulatorFollowsALostImageAsTheControllerDoes(t *testing.T) {
 		if len(found.faults) > 0 {
 			t.Errorf("%s: %s", mode, strings.Join(found.faults, "\n"))
 		}
-		for _, reason := range []engine.EvictionReason{engine.EvictToCachedImage, engine.EvictToRebalance} {
-			if found.met[string(reason)] == 0 {
-				t.Errorf("%s: no pod is %s", mode, reason)
-			}
+		if found.met[string(engine.EvictToCachedImage)] == 0 {
+			t.Errorf("%s: no pod follows the image", mode)
 		}
 	}
 }

@@ -24,12 +24,6 @@ func (l *laws) checkWrite(what string) {
 	}
 }
 
-func (l *laws) checkDecision(d engine.Decision) {
-	for _, copies := range d.Copies {
-		l.checkWrite("pre-pulls for " + copies.Workload)
-	}
-}
-
 func (l *laws) checkEviction(p *pod, reason engine.EvictionReason) {
 	w := l.cluster.world
 	workload := &w.Spec().Workloads[w.Pod(p.id).Workload]
@@ -40,7 +34,7 @@ func (l *laws) checkEviction(p *pod, reason engine.EvictionReason) {
 		l.findings.fail("Pace evicts %s, which belongs to a Job", name)
 	case (p.works() && workload.LocalStorage) || (p.hasRun() && workload.DoNotDisrupt):
 		l.findings.fail("Pace evicts %s, which is protected", name)
-	case p.works() && reason != engine.EvictToRebalance:
+	case p.works():
 		l.findings.fail("Pace evicts %s, which has run, as %s", name, reason)
 	}
 }

@@ -38,7 +38,6 @@ func rulesOf(spec *scenario.Spec) (*ruleset.Rules, error) {
 	budget.Spec.Registry = spec.Registries[0].Host
 	policy := v1alpha1.PacePolicy{ObjectMeta: metav1.ObjectMeta{Name: "default"}, Spec: spec.Policies[0].Pace.Policy}
 	policy.Spec.Nodes = v1alpha1.InstalledNodes()
-	policy.Spec.Placement = v1alpha1.InstalledPlacement()
 	return ruleset.NewRules([]v1alpha1.PullBudget{budget}, []v1alpha1.PacePolicy{policy})
 }
 

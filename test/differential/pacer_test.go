@@ -11,7 +11,6 @@ import (
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/intake"
 	"github.com/pullpace/pace/simulate/model"
 	"github.com/pullpace/pace/simulate/scenario"
 )
@@ -35,8 +34,7 @@ type watchedPacer struct {
 	cluster  *cluster
 	twin     *twin
 	laws     *laws
-	siblings intake.Siblings[string] // by the name of the pods' owner
-	decision engine.Decision         // the last one
+	decision engine.Decision // the last one
 }
 
 func (p *watchedPacer) Begin(w *model.World) {
@@ -51,7 +49,6 @@ func (p *watchedPacer) Begin(w *model.World) {
 
 func (p *watchedPacer) Observe(e model.Event) {
 	if e.Kind == model.ControllerBack {
-		p.siblings = intake.Siblings[string]{}
 	}
 	p.cluster.observe(e)
 	if isPullEvent := e.Kind == model.PullQueued || e.Kind == model.PullReported; !isPullEvent || !statesLimit(p.cluster.world.Spec()) {
@@ -91,10 +88,6 @@ func (p *watchedPacer) Gate(id model.PodID) bool {
 			p.findings.fail("the simulator gates %s, which the webhook admits as %s", podName(id), verdict.Reason)
 		}
 		gate.Hold(pod.object, now, verdict.MaxHold)
-		if mark := p.siblings.MarkFor(now, ownerName(pod)); !mark.IsZero() {
-			gate.MarkMoving(pod.object, mark)
-			p.siblings.SeeMark(ownerName(pod), mark, now)
-		}
 	case verdict.Hold:
 		gate.Pass(pod.object, now, string(core.Budget))
 	}
@@ -102,20 +95,18 @@ func (p *watchedPacer) Gate(id model.PodID) bool {
 	return held
 }
 
-func ownerName(p *pod) string { return metav1.GetControllerOf(p.object).Name }
-
 // hear takes in a call to the simulator's engine.
 func (p *watchedPacer) hear(call engine.Record, d *engine.Decision) {
 	p.twin.hear(call, d)
 	switch {
 	case d != nil:
 		p.decision = *d
-		p.laws.checkDecision(*d)
 	case call.Event == nil:
 	case call.Event.Released != nil:
 		p.release(call.At, *call.Event.Released)
 	case call.Event.Evicting != nil:
-		p.evict(call.At, *call.Event.Evicting)
+		id, _ := podNumber(call.Event.Evicting.Pod)
+		p.laws.checkEviction(p.cluster.pods[id], call.Event.Evicting.Reason)
 	}
 	noteSituations(p.findings.met, call, d)
 }
@@ -135,15 +126,4 @@ func (p *watchedPacer) release(now time.Time, booking engine.Booking) {
 		return
 	}
 	p.cluster.pods[id].book(now, p.decision.Releases[i])
-}
-
-func (p *watchedPacer) evict(now time.Time, eviction engine.Eviction) {
-	id, _ := podNumber(eviction.Pod)
-	pod := p.cluster.pods[id]
-	p.laws.checkEviction(pod, eviction.Reason)
-	if eviction.Reason == engine.EvictToRebalance {
-		gate.MarkMoving(pod.object, now)
-		pod.changed = true
-		p.siblings.SeeMark(ownerName(pod), now, pod.object.CreationTimestamp.Time)
-	}
 }

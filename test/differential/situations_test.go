@@ -8,10 +8,10 @@ import (
 // situations returns what the worlds must contain between them. Two sides that never evict a pod would agree too.
 func situations() []string {
 	return []string{
-		"hold", "release to a node", "pre-pull", "rejected eviction", "restart", "announced pull", "reported pull",
+		"hold", "release to a node", "rejected eviction", "restart", "announced pull", "reported pull",
 		"terminating pod", "protected pod", "pod that has run and still pulls",
 		"marked pod", "NodeClaim", "node in the status of cluster-autoscaler", "size of new nodes not known", "priority", "skew over zones",
-		string(engine.EvictToCachedImage), string(engine.EvictToRetryPull), string(engine.EvictToRebalance),
+		string(engine.EvictToCachedImage), string(engine.EvictToRetryPull),
 		string(engine.LaneRepair), string(engine.LaneRollback),
 		string(feedback.Throttled), string(feedback.Timeout), string(feedback.Reset),
 	}
@@ -27,7 +27,6 @@ func noteSituations(met map[string]int, call engine.Record, d *engine.Decision) 
 	note("restart", call.Restore != nil)
 	note("hold", d != nil && len(d.Holds) > 0)
 	note("marked pod", d != nil && len(d.NodeRequests()) > 0)
-	note("pre-pull", d != nil && len(d.Copies) > 0)
 	switch e := call.Event; {
 	case e == nil:
 	case e.Released != nil:

@@ -169,9 +169,6 @@ func actions(d engine.Decision) string {
 	for _, e := range d.Evictions {
 		fmt.Fprintf(&out, "  evict %s\n", describe(e))
 	}
-	for _, c := range d.Copies {
-		fmt.Fprintf(&out, "  pre-pull %s\n", describe(c))
-	}
 	for _, s := range d.ScaleUps {
 		fmt.Fprintf(&out, "  scale-up of %s: %s\n", s.Pool, s.State)
 	}

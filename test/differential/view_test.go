@@ -82,7 +82,7 @@ func pullKey(p *engine.PullSeen) string {
 
 // mismatch is a field in which the two sides differ.
 type mismatch struct {
-	// field is a path such as Group.Owner.Settled. A type alone says that only one side knows the subject, and the values then
+	// field is a path such as Group.Owner.Gated. A type alone says that only one side knows the subject, and the values then
 	// tell which.
 	field     string
 	subject   string // the name of the pod, group, node or account

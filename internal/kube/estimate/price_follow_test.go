@@ -31,8 +31,8 @@ func TestQuoteOfPodsThatFollowTheirImage(t *testing.T) {
 		return answer{v1alpha1.Range{Min: pulls, Max: pulls}, placement, packing, verdict}
 	}
 	sound := pullsOf(4, "", "allow") // a quarter of the pods on each node
-	forAWhile := func(pods int) string {
-		return fmt.Sprintf("packed for a while: up to %d pods share a node, and some restart later to spread out", pods)
+	packed := func(pods int) string {
+		return fmt.Sprintf("packed until the next rollout: up to %d pods share a node", pods)
 	}
 	spreadOut := func(verdict string) answer { return answer{v1alpha1.Range{Min: 1, Max: 12}, "", "", verdict} }
 	cases := map[string]struct {
@@ -41,17 +41,14 @@ func TestQuoteOfPodsThatFollowTheirImage(t *testing.T) {
 		node func(i int, n *corev1.Node)
 		want answer
 	}{
-		"past half":            {free: 50, want: sound},
-		"of a Deployment":      {free: 50, edit: func(q *ToQuote) { q.Follow.Nominate = true }, want: sound},
-		"half would be left":   {free: 512, want: spreadOut("allow")},
-		"just less":            {free: 510, want: pullsOf(10, "", "allow")}, // 500 are left then
-		"others wait already":  {free: 512, edit: func(q *ToQuote) { q.Budgets[0].Status.Accounts[0].Demand = 2 }, want: pullsOf(10, "", "allow")},
-		"too few for a spread": {free: 3, want: pullsOf(3, forAWhile(4), "allow")},
-		"too few for three":    {free: 2, want: pullsOf(2, forAWhile(6), "allow")},
-		"they cannot be evicted": {free: 3, edit: func(q *ToQuote) { q.Follow.Lasting = true },
-			want: pullsOf(3, "packed until the next rollout: up to 4 pods share a node, and Pace cannot evict them", "allow")},
-		"too few for two": {free: 1, edit: func(q *ToQuote) { q.Follow.Lasting = true },
-			want: pullsOf(2, "packed until the next rollout: up to 6 pods share a node, and Pace cannot evict them", "hold")},
+		"past half":             {free: 50, want: sound},
+		"of a Deployment":       {free: 50, edit: func(q *ToQuote) { q.Follow.Nominate = true }, want: sound},
+		"half would be left":    {free: 512, want: spreadOut("allow")},
+		"just less":             {free: 510, want: pullsOf(10, "", "allow")}, // 500 are left then
+		"others wait already":   {free: 512, edit: func(q *ToQuote) { q.Budgets[0].Status.Accounts[0].Demand = 2 }, want: pullsOf(10, "", "allow")},
+		"too few for a spread":  {free: 3, want: pullsOf(3, packed(4), "allow")},
+		"too few for three":     {free: 2, want: pullsOf(2, packed(6), "allow")},
+		"too few for two":       {free: 1, want: pullsOf(2, packed(6), "hold")},
 		"the policy says never": {free: 50, edit: func(q *ToQuote) { q.Follow = nil }, want: spreadOut("allow")},
 		"nobody takes turns":    {free: 50, edit: func(q *ToQuote) { q.Turning = false }, want: spreadOut("unknown")},
 		"one may not join another": {free: 50, edit: func(q *ToQuote) { spread(q.Template); q.Follow.PerNode = 1 },

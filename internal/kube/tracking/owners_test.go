@@ -19,31 +19,6 @@ func controlledBy(kind string) func(*corev1.Pod) {
 
 func withoutOwner(p *corev1.Pod) { p.OwnerReferences = nil }
 
-func TestADeploymentCanSpareAPodOnlyIfAllAreAvailable(t *testing.T) {
-	t.Parallel()
-	for name, tc := range map[string]struct {
-		available int32
-		pods      int
-		want      bool
-	}{
-		"all are available":                 {available: 3, pods: 3, want: true},
-		"one is within minReadySeconds":     {available: 2, pods: 3},
-		"the status counts a pod that left": {available: 3, pods: 2},
-	} {
-		tracker := makeTracker(t)
-		set := kubetest.ReplicaSet("v1", 1, 3, 3, 0)
-		set.Spec.MinReadySeconds = 90
-		set.Status.AvailableReplicas = tc.available
-		tracker.ReplicaSet(set)
-		for i := range tc.pods {
-			tracker.Pod(kubetest.Start, kubetest.Pod("v1", i, kubetest.Running("n1")))
-		}
-		if got := groupsOf(tracker.World().Events)[0].Owner.Settled; got != tc.want {
-			t.Errorf("%s: settled is %t, want %t", name, got, tc.want)
-		}
-	}
-}
-
 func TestAnAdoptedPodJoinsItsWorkload(t *testing.T) {
 	t.Parallel()
 	tracker := makeTracker(t)
@@ -57,8 +32,8 @@ func TestAnAdoptedPodJoinsItsWorkload(t *testing.T) {
 func TestAReplicationControllerIsNotPackedLikeAJob(t *testing.T) {
 	t.Parallel()
 	follow := groupsOf(makeTracker(t).Pod(kubetest.Start, kubetest.Pod("v1", 1, controlledBy("ReplicationController"))))[0].Follow
-	if follow == nil || follow.Transient || !follow.Lasting {
-		t.Errorf("placement is %+v, want that of a service that cannot be spread again", follow)
+	if follow == nil || follow.Transient {
+		t.Errorf("placement is %+v, want that of a service", follow)
 	}
 }
 

@@ -105,7 +105,6 @@ func TestHowPodsFollowTheirImage(t *testing.T) {
 		if tc.want != nil {
 			tc.want.Nominate = !strings.Contains(name, "never preempts")
 			tc.want.NewNodes = true
-			tc.want.Lasting = true // the policy does not rebalance
 		}
 		if diff := cmp.Diff(tc.want, groups[0].Follow); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)

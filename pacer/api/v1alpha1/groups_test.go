@@ -37,8 +37,8 @@ func TestEveryPolicyFieldReachesItsGroups(t *testing.T) {
 		"Placement.Follow":      {func(s *spec) { s.Placement.Follow = v1alpha1.FollowNever }, placeable},
 		"Placement.MinNodes":    {func(s *spec) { s.Placement.MinNodes = new(int32(7)) }, placeable},
 		"Placement.NewNodes":    {func(s *spec) { s.Placement.NewNodes = v1alpha1.FollowNever }, placeable},
-		"Placement.SpareCopies": {func(s *spec) { s.Placement.SpareCopies = true }, placeable},
-		"Placement.Rebalance":   {func(s *spec) { s.Placement.Rebalance = false }, placeable},
+		"Placement.SpareCopies": {func(s *spec) { s.Placement.SpareCopies = true }, nil},
+		"Placement.Rebalance":   {func(s *spec) { s.Placement.Rebalance = true }, nil},
 		"Waves.By":              {func(s *spec) { s.Waves.By = "Zone" }, pods},
 		"Waves.Size":            {func(s *spec) { s.Waves.Size = 7 }, pods},
 		"Waves.Canary":          {func(s *spec) { s.Waves.Canary = 7 }, all},
@@ -65,7 +65,7 @@ func TestEveryPolicyFieldReachesItsGroups(t *testing.T) {
 			}
 			continue
 		}
-		base := &spec{Placement: v1alpha1.InstalledPlacement()}
+		base := &spec{}
 		base.Default()
 		changed := base.DeepCopy()
 		setting.change(changed)

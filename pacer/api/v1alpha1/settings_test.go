@@ -95,9 +95,9 @@ func TestPodsFollowTheirImageUnlessToldNot(t *testing.T) {
 		placement *v1alpha1.Placement
 		want      *engine.Follow
 	}{
-		"nothing said":     {nil, &engine.Follow{MinNodes: 3, Nominate: true, NewNodes: true, Lasting: true}},
-		"one node will do": {&v1alpha1.Placement{MinNodes: new(int32(1))}, &engine.Follow{MinNodes: 1, Nominate: true, NewNodes: true, Lasting: true}},
-		"rebalanced":       {&v1alpha1.Placement{Rebalance: true}, &engine.Follow{MinNodes: 3, Nominate: true, NewNodes: true, Rebalance: true}},
+		"nothing said":     {nil, &engine.Follow{MinNodes: 3, Nominate: true, NewNodes: true}},
+		"one node will do": {&v1alpha1.Placement{MinNodes: new(int32(1))}, &engine.Follow{MinNodes: 1, Nominate: true, NewNodes: true}},
+		"ignored fields":   {&v1alpha1.Placement{Rebalance: true, SpareCopies: true}, &engine.Follow{MinNodes: 3, Nominate: true, NewNodes: true}},
 		"never":            {&v1alpha1.Placement{Follow: v1alpha1.FollowNever, MinNodes: new(int32(5))}, nil},
 	}
 	for name, tc := range tests {

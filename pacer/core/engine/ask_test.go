@@ -179,7 +179,7 @@ func TestQuestionsLeaveEveryFieldAsItIs(t *testing.T) {
 		e.Ask(later)
 		e.Export()
 		e.Risks(later)
-		e.Rebalance(later)
+		e.Crowded(later)
 		if after := dump(reflect.ValueOf(e), map[uintptr]bool{}); after != before {
 			t.Fatalf("questions changed the engine (-before +after):\n%s", cmp.Diff(before, after))
 		}

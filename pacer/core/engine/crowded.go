@@ -43,7 +43,7 @@ func (d *distribution) crowding() (Crowded, bool) {
 	if d.fullest <= sound {
 		return Crowded{}, false
 	}
-	fullest := d.fullestPlaced()
+	fullest := g.revision.fullestPlaced()
 	if fullest <= sound {
 		return Crowded{}, false
 	}
@@ -60,16 +60,4 @@ func (d *distribution) crowding() (Crowded, bool) {
 		}
 	}
 	return c, hasEmptierNode
-}
-
-// fullestPlaced returns the most pods on a node that Pace has chosen for one of them.
-func (d *distribution) fullestPlaced() (pods int) {
-	for _, g := range d.group.revision.groups {
-		for _, p := range g.pulled.pods {
-			if n := p.node.Get(); n != nil && p.placed {
-				pods = max(pods, d.running[n.index])
-			}
-		}
-	}
-	return pods
 }

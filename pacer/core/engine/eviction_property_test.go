@@ -20,6 +20,7 @@ type wilfulCluster struct {
 	warm     []core.NodeID // these have the image
 	schedule func(nominated core.NodeID) core.NodeID
 	evicted  []time.Time
+	restarts int // how many of the evicted pods were running
 }
 
 func newWilfulCluster(nodes, warm int, podsOn ...core.NodeID) *wilfulCluster {
@@ -30,7 +31,7 @@ func newWilfulCluster(nodes, warm int, podsOn ...core.NodeID) *wilfulCluster {
 	c.warm = c.nodes[:warm]
 	m := c.machine
 	m.haveWeb(c.warm...)
-	m.groupAs(Group{ID: "web", Workload: "Deployment/shop/web", Revision: "1", Lane: LaneRepair, Follow: &Follow{MinNodes: 3, Rebalance: true}}, 0)
+	m.groupAs(Group{ID: "web", Workload: "Deployment/shop/web", Revision: "1", Lane: LaneRepair, Follow: &Follow{MinNodes: 3}}, 0)
 	m.evictable(nil)
 	for _, record := range m.trace {
 		if record.Event != nil && record.Event.Reading == nil {
@@ -69,14 +70,19 @@ func (c *wilfulCluster) changeLeader() {
 	m.engine.Replace(m.now, World{Events: events})
 }
 
-// step lets the time between two looks pass, and carries out a decision.
+const wilfulStep = 15 * time.Second
+
+// step lets some time pass, and carries out a decision.
 func (c *wilfulCluster) step() {
 	m := c.machine
 	m.trace = nil
-	m.advance(MovesEvery)
+	m.advance(wilfulStep)
 	m.probe()
 	evictions := m.engine.Decide(m.now).Evictions
 	for _, e := range evictions {
+		if m.pods[e.Pod].Phase == PodPulled {
+			c.restarts++
+		}
 		m.observe(Event{Evicting: &e})
 	}
 	for _, e := range evictions {
@@ -118,7 +124,7 @@ func TestEvictionsStayWithinTheirLimitWhateverTheSchedulerDoes(t *testing.T) {
 			return favourite()
 		}
 		leadsFor := rapid.IntRange(2, 500).Draw(t, "steps of a leader")
-		for range 150 * time.Minute / MovesEvery {
+		for range 150 * time.Minute / wilfulStep {
 			c.step()
 			if random.IntN(leadsFor) == 0 {
 				c.changeLeader()
@@ -128,6 +134,9 @@ func TestEvictionsStayWithinTheirLimitWhateverTheSchedulerDoes(t *testing.T) {
 		if got := c.mostInAnHour(); got > limit {
 			t.Fatalf("%d evictions in an hour, want at most %d", got, limit)
 		}
+		if c.restarts > 0 {
+			t.Fatalf("%d running pods were evicted", c.restarts)
+		}
 		reachedLimit = reachedLimit || c.mostInAnHour() == limit
 	})
 	if !reachedLimit {
@@ -135,86 +144,11 @@ func TestEvictionsStayWithinTheirLimitWhateverTheSchedulerDoes(t *testing.T) {
 	}
 }
 
-func TestRebalancingStopsIfSuccessorsAreNoBetterOff(t *testing.T) {
-	t.Parallel()
-	for name, tc := range map[string]struct {
-		nodes    int
-		restarts int
-		obstacle Obstacle
-	}{
-		"the only other node is refused": {nodes: 2, restarts: 2, obstacle: ObstacleNoImprovement},
-		"two more nodes are not":         {nodes: 4, restarts: 1 + 2}, // one in vain, and one for each pod that has to move
-	} {
-		for _, newLeaders := range []bool{false, true} {
-			c := newWilfulCluster(tc.nodes, tc.nodes, "n0", "n0", "n0")
-			c.schedule = func(nominated core.NodeID) core.NodeID {
-				if nominated == "n1" {
-					return "n0"
-				}
-				return nominated
-			}
-			for range 3 * time.Hour / MovesEvery {
-				c.step()
-				if newLeaders {
-					c.changeLeader()
-				}
-			}
-			var obstacle Obstacle
-			if _, crowded := c.machine.engine.Rebalance(c.machine.now); len(crowded) > 0 {
-				obstacle = crowded[0].Obstacle
-			}
-			if len(c.evicted) != tc.restarts || obstacle != tc.obstacle {
-				t.Errorf("%s, new leaders %t: %d restarts and the obstacle %q, want %d and %q", name, newLeaders, len(c.evicted), obstacle, tc.restarts, tc.obstacle)
-			}
-		}
-	}
-}
-
-// Four pods run on n0, and one is evicted for another node. A drain makes the spread as bad as before, until Pace looks again.
-func TestADrainIsNoUselessRestart(t *testing.T) {
-	t.Parallel()
-	for name, tc := range map[string]struct {
-		drainsTarget, movesSibling bool
-		failures                   int
-	}{
-		"the scheduler refuses the node":   {failures: 1},
-		"the node is drained":              {drainsTarget: true},
-		"the node of a sibling is drained": {movesSibling: true},
-	} {
-		c := newWilfulCluster(4, 4, "n0", "n0", "n0", "n1")
-		m := c.machine
-		var target core.NodeID
-		c.schedule = func(nominated core.NodeID) core.NodeID {
-			target = nominated
-			if tc.movesSibling {
-				return nominated
-			}
-			return "n0"
-		}
-		for len(c.evicted) == 0 {
-			c.step()
-		}
-		if tc.drainsTarget {
-			open := slices.DeleteFunc(slices.Clone(c.nodes), func(id core.NodeID) bool { return id == target })
-			m.observe(Event{Pool: &Pool{ID: "all", Nodes: open}})
-		}
-		for _, id := range m.phase(PodPulled, func(p *machinePod) bool { return tc.movesSibling && p.Node == "n1" }) {
-			delete(m.pods, id)
-			m.observe(Event{PodGone: id})
-			c.bind(m.create("web"), "n0")
-		}
-		got := m.engine.cluster.rebalancingOf(m.engine.cluster.groups["web"].revision)
-		if got.Pod != "" || got.Failures != tc.failures {
-			t.Errorf("%s: %+v, want %d useless restarts", name, got, tc.failures)
-		}
-	}
-}
-
 func TestTheLimitIsReportedAndEndsAnHourAfterTheLastEviction(t *testing.T) {
 	t.Parallel()
 	c := newWilfulCluster(2, 1, "n1")
 	c.schedule = func(core.NodeID) core.NodeID { return "n1" }
-	for range time.Hour / MovesEvery {
+	for range time.Hour / wilfulStep {
 		c.step()
 	}
 	blocked := c.machine.engine.BlockedEvictions(c.machine.now)

@@ -8,12 +8,12 @@ import (
 	"github.com/pullpace/pace/pacer/core"
 )
 
-// evictable lets the controller evict, and makes web a settled Deployment under a policy in Enforce mode.
+// evictable lets the controller evict, and makes web a Deployment under a policy in Enforce mode.
 func (m *machine) evictable(edit func(*Group, *Abilities)) {
 	g := m.engine.cluster.groups["web"].Group
 	g.Namespace = "shop"
 	g.Mode = Enforce
-	g.Owner = Owner{Replaces: true, Gated: true, Settled: true}
+	g.Owner = Owner{Replaces: true, Gated: true}
 	abilities := Abilities{Evict: true, Gate: true}
 	if edit != nil {
 		edit(&g, &abilities)
@@ -118,15 +118,14 @@ func TestALostEvictionIsRepeatedAfterAnotherSuccessorMissedTheWebhook(t *testing
 	}
 }
 
-// A PodDisruptionBudget rejects every eviction. The pauses are 30 s, doubled each time, and end at the next look, which is
-// 15 s after the last.
+// A policy rejects every eviction. The pauses are 30 s, doubled each time.
 func TestRejectedEvictionsBackOff(t *testing.T) {
 	t.Parallel()
-	m := crowded(100, 50, 6, func(int, *Pod) {})
+	m, _ := throttledBesideACache()
 	m.evictable(nil)
 	start := m.now
 	var tried []time.Duration
-	for ; m.now.Sub(start) < time.Hour; m.advance(MovesEvery) {
+	for ; m.now.Sub(start) < 50*time.Minute; m.advance(15 * time.Second) {
 		for _, eviction := range m.decide().Evictions {
 			tried = append(tried, m.now.Sub(start)/time.Second)
 			m.observe(Event{Evicting: &eviction})
@@ -152,18 +151,6 @@ func TestAPodThatHadChangedIsChosenAgainAtOnce(t *testing.T) {
 	}
 }
 
-// The limit is far. One of three new pods replaces a rebalanced one.
-func TestOnlyTheSuccessorOfARebalancedPodIsPlaced(t *testing.T) {
-	t.Parallel()
-	m := followed(1000, 1000, 6, 30)
-	m.haveWeb("n4")
-	m.follower("web", Follow{MinNodes: 3}, 2)
-	m.observe(Event{Pod: &Pod{ID: "web-1", Group: "web", Phase: PodGated, Created: m.now, Moved: true}})
-	if pods, _ := sentTo(m.decide(), "web"); pods["n4"] != 1 || pods[""] != 2 {
-		t.Errorf("they go to %v, want one to n4 and two to any node", pods)
-	}
-}
-
 func TestATraceHasTheEvictions(t *testing.T) {
 	t.Parallel()
 	m, _ := throttledBesideACache()
@@ -178,17 +165,20 @@ func TestATraceHasTheEvictions(t *testing.T) {
 
 func TestPausesAndOptOutsStopEveryKindOfEviction(t *testing.T) {
 	t.Parallel()
-	for _, reason := range []EvictionReason{EvictUnschedulable, EvictToCachedImage, EvictToRetryPull, EvictToRebalance} {
+	for _, reason := range []EvictionReason{EvictUnschedulable, EvictToCachedImage, EvictToRetryPull, EvictSuperseded} {
 		for _, lane := range []Lane{LaneNormal, LaneRepair, LaneRollback} {
 			for want, edit := range map[Obstacle]func(*Group){
 				"":                func(*Group) {},
 				ObstaclePaused:    func(g *Group) { g.Paused = true },
 				ObstacleNeverPack: func(g *Group) { g.Owner.NeverPack = true },
 			} {
-				g := Group{Lane: lane, Mode: Enforce, Owner: Owner{Replaces: true, Gated: true, Settled: true}}
+				g := Group{Lane: lane, Mode: Enforce, Owner: Owner{Replaces: true, Gated: true}}
 				edit(&g)
 				if got := g.ObstacleTo(reason, &Pod{}); got != want {
 					t.Errorf("%s in lane %q: the obstacle is %q, want %q", reason, lane, got, want)
+				}
+				if g.ObstacleTo(reason, &Pod{Ran: true}) == "" {
+					t.Errorf("%s in lane %q: a pod that has run may be evicted", reason, lane)
 				}
 			}
 		}
@@ -220,25 +210,6 @@ func TestAPodStaysWhileAnEarlierContainerMayRun(t *testing.T) {
 	m.observe(Event{Pull: &PullSeen{Pod: p.ID, Image: "web"}})
 	if d := m.engine.Ask(m.now); len(d.Evictions) > 0 {
 		t.Errorf("evictions %+v while the kubelet pulls for a later container", d.Evictions)
-	}
-}
-
-func TestTheNextRestartWaitsUntilTheLastPodHasLeft(t *testing.T) {
-	t.Parallel()
-	m := crowded(100, 50, 7, func(int, *Pod) {})
-	m.evictable(nil)
-	first := m.decide().Evictions[0]
-	m.observe(Event{Evicting: &first})
-	m.observe(Event{Pod: &Pod{ID: first.Pod, Group: "web", Phase: PodPulled, Node: "n0", Created: m.now, Terminating: true}})
-	m.observe(Event{Pod: &Pod{ID: "successor", Group: "web", Phase: PodPulled, Node: first.Node, Created: m.now}})
-	m.advance(CopiesEvery)
-	if d := m.decide(); len(d.Evictions) > 0 {
-		t.Errorf("evictions %+v while the last pod terminates", d.Evictions)
-	}
-	m.observe(Event{PodGone: first.Pod})
-	m.advance(MovesEvery)
-	if d := m.decide(); len(d.Evictions) != 1 {
-		t.Errorf("evictions %+v after a restart that helped, want the next", d.Evictions)
 	}
 }
 

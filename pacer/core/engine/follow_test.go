@@ -118,7 +118,7 @@ func TestAGuessedPriceCostsNoNodes(t *testing.T) {
 	m.observe(Event{Group: &Group{
 		ID: "web", Workload: "web", Class: core.ClassRollout, Pool: "all",
 		Images: []ImageUse{{Image: "web", Accounts: []core.AccountID{hub}}},
-		Follow: &Follow{MinNodes: 3, Rebalance: true},
+		Follow: &Follow{MinNodes: 3},
 	}})
 	for range 8 {
 		m.create("web")
@@ -145,54 +145,6 @@ func TestWhatNeedsNoPullGoesWhilePullsAreRefused(t *testing.T) {
 	d := m.decide()
 	if pods, units := sentTo(d, "web"); pods["n3"] != 3 || units != 0 {
 		t.Errorf("pods go to %v for %d units, want all on n3 for none; held: %+v", pods, units, d.Holds)
-	}
-}
-
-// With one unit for 10 pods, missing pods that can be spread again all join the first node. Otherwise half of them wait for a
-// second node, however long that takes.
-func TestOnlyMissingPodsThatCanBeMovedAllShareOneNode(t *testing.T) {
-	t.Parallel()
-	for name, tc := range map[string]struct {
-		lasting, rollsOut, neverPack bool
-		together                     int
-	}{
-		"a scale-up":           {together: 10},
-		"a rollout":            {rollsOut: true, together: 5},
-		"protected pods":       {lasting: true, together: 5},
-		"the owner forbids it": {neverPack: true, together: 1},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			m := followed(100, 1, 15, 30)
-			if tc.rollsOut {
-				m.groupAs(Group{ID: "old", Workload: "web", Revision: "1"}, 0)
-				m.observe(Event{Pod: &Pod{ID: "old-1", Group: "old", Phase: PodPulled, Node: "n14", Created: m.now}})
-			}
-			m.groupAs(Group{
-				ID: "web", Workload: "web", Revision: "2", Class: core.ClassRollout,
-				Follow: &Follow{MinNodes: 3, Lasting: tc.lasting}, Owner: Owner{NeverPack: tc.neverPack},
-			}, 10)
-			went := map[core.NodeID]int{}
-			warned := false
-			for range 30 {
-				d := m.decide()
-				pods, units := sentTo(d, "web")
-				warned = warned || slices.ContainsFunc(d.Releases, func(r Release) bool { return r.Lasting })
-				m.carryOut(d)
-				for node, n := range pods {
-					went[node] += n
-					if units > 0 {
-						m.charged = append(m.charged, m.now)
-						m.observe(Event{Node: &Node{ID: node, Zone: "a", Images: []core.Image{"web"}}})
-					}
-				}
-				m.advance(time.Minute)
-				m.probe()
-			}
-			if got := slices.Collect(maps.Values(went)); !slices.Equal(got, []int{tc.together}) || warned != tc.lasting {
-				t.Errorf("in half an hour pods went to %v with a warning: %t, want %d on one node and %t", went, warned, tc.together, tc.lasting)
-			}
-		})
 	}
 }
 

@@ -313,6 +313,18 @@ func (r *revision) runningPods() map[int]int {
 	return r.running
 }
 
+// fullestPlaced returns the most running pods on a node that Pace has chosen for one of them.
+func (r *revision) fullestPlaced() (pods int) {
+	for _, g := range r.groups {
+		for _, p := range g.pulled.pods {
+			if n := p.node.Get(); n != nil && p.placed {
+				pods = max(pods, r.runningPods()[n.index])
+			}
+		}
+	}
+	return pods
+}
+
 // prePulls reports whether the pods of the group only bring images to nodes before pods need them.
 func (g *group) prePulls() bool { return g.Pinned && !g.PullsFirst && g.Class >= core.ClassBatch }
 

@@ -13,7 +13,7 @@ import (
 func withWeb() *machine {
 	m := followed(1000, 1000, 4, 9)
 	m.observe(Event{Account: &Account{ID: hub, Host: "docker.io", Learn: true}})
-	m.groupAs(Group{ID: "web", Workload: "Deployment/shop/web", Class: core.ClassRollout, Follow: &Follow{MinNodes: 3, Rebalance: true}}, 0)
+	m.groupAs(Group{ID: "web", Workload: "Deployment/shop/web", Class: core.ClassRollout, Follow: &Follow{MinNodes: 3}}, 0)
 	m.evictable(nil)
 	return m
 }
@@ -230,47 +230,5 @@ func TestAfterARestartOnlyRunningPodsShowWhereAnImageRan(t *testing.T) {
 		if got := m.decide().Evictions; len(got) != want {
 			t.Errorf("the sibling still runs: %t. Evictions %+v, want %d", stillRuns, got, want)
 		}
-	}
-}
-
-// Four pods run on n1, and web has run on n2 too. No running pod is put at risk until a pre-pull with web's credentials succeeds.
-func TestRebalancingWaitsUntilALostImageReturns(t *testing.T) {
-	t.Parallel()
-	m := withWeb()
-	m.remove(m.runOn("n2", "web"))
-	for range 4 {
-		p := m.pods[m.runOn("n1", "web")]
-		p.Placed = true
-		m.see(p)
-	}
-	m.remove(m.failTwiceOn("n0", "web", feedback.Auth))
-	look := func() Decision {
-		m.advance(2 * QuietFor)
-		m.probe()
-		return m.decide()
-	}
-	m.likeWeb("copy", func(g *Group) {
-		g.Workload = "PrePull/shop/spare"
-		g.Pinned = true
-	})
-	wantOneMoreCopy := func() {
-		t.Helper()
-		if d := look(); len(d.Evictions) > 0 || len(d.Copies) != 1 || d.Copies[0].Nodes != 3 {
-			t.Fatalf("evictions %+v and copies %+v, want only a third copy while the image is lost", d.Evictions, d.Copies)
-		}
-	}
-	wantOneMoreCopy()
-	prePull := m.failTwiceOn("n0", "copy", feedback.Auth)
-	wantOneMoreCopy()
-	if _, crowded := m.engine.Rebalance(m.now); len(crowded) != 1 || crowded[0].Obstacle != ObstacleImageLost {
-		t.Errorf("the status would say %+v, want the obstacle %s", crowded, ObstacleImageLost)
-	}
-	m.runForOthersOn("n3", ofAnotherTenant)
-	if d := look(); len(d.Evictions) > 0 {
-		t.Fatalf("evictions %+v after another tenant's pull, want none", d.Evictions)
-	}
-	m.finish(prePull)
-	if d := look(); len(d.Evictions) != 1 || d.Evictions[0].Reason != EvictToRebalance {
-		t.Errorf("evictions %+v after the image has returned, want one to rebalance", d.Evictions)
 	}
 }

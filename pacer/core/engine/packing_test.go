@@ -84,7 +84,7 @@ func TestARepairWithoutAProbeResultStillPaysThePriceOfPacking(t *testing.T) {
 	t.Parallel()
 	m := followed(100, 20, 4, 9)
 	m.haveWeb("n0", "n1")
-	m.groupAs(Group{ID: "web", Workload: "web", Class: core.ClassRollout, Lane: LaneRepair, Follow: &Follow{MinNodes: 3, Lasting: true}}, 0)
+	m.groupAs(Group{ID: "web", Workload: "web", Class: core.ClassRollout, Lane: LaneRepair, Follow: &Follow{MinNodes: 3}}, 0)
 	m.leap(m.create("web"), "n0")
 	m.now = m.now.Add(time.Minute)
 	m.create("web")
@@ -126,5 +126,98 @@ func TestANewLeaderSendsNoRepairToPullWithUnitsThatWereSpent(t *testing.T) {
 	m.create("web")
 	if pods, units := sentTo(m.decide(), "web"); pods["n0"] != 1 || pods["n1"] != 1 || units != 0 {
 		t.Errorf("the pods go to %v for %d units, want one each to n0 and n1 for none", pods, units)
+	}
+}
+
+// The quota has one pull for 12 pods, of which 3 on a node are a sound spread. The next pull comes after the window.
+func TestHowManyPodsShareTheOnlyNodeWithTheirImage(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		window   time.Duration
+		edit     func(*Group)
+		rollsOut bool
+		together int
+	}{
+		"a scale-up that would wait an hour":     {window: time.Hour, together: 6},
+		"a scale-up that would wait two minutes": {window: 2 * time.Minute, together: 3},
+		"a policy that asks for one node":        {window: time.Hour, edit: func(g *Group) { g.Follow.MinNodes = 1 }, together: 6},
+		"a rollout":                              {window: time.Hour, rollsOut: true, together: 3},
+		"the owner forbids it":                   {window: time.Hour, edit: func(g *Group) { g.Owner.NeverPack = true }, together: 1},
+		"a Job":                                  {window: time.Hour, edit: func(g *Group) { g.Follow.Transient = true }, together: 12},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			m := followed(100, 1, 15, 30)
+			m.window = tc.window
+			m.probe()
+			if tc.rollsOut {
+				m.groupAs(Group{ID: "old", Workload: "web", Revision: "1"}, 0)
+				m.observe(Event{Pod: &Pod{ID: "old-1", Group: "old", Phase: PodPulled, Node: "n14", Created: m.now}})
+			}
+			g := Group{ID: "web", Workload: "web", Revision: "2", Class: core.ClassRollout, Follow: &Follow{MinNodes: 3}}
+			if tc.edit != nil {
+				tc.edit(&g)
+			}
+			m.groupAs(g, 12)
+			went := map[core.NodeID]int{}
+			warned := false
+			for range 9 {
+				d := m.decide()
+				warned = warned || slices.ContainsFunc(d.Releases, func(r Release) bool { return r.Concentrates })
+				m.carryOut(d)
+				for _, id := range m.phase(PodUnbound, every) {
+					went[m.pods[id].to]++
+					m.leap(id, m.pods[id].to)
+				}
+				m.advance(10 * time.Second)
+				m.probe()
+			}
+			wantWarning := tc.together == 6
+			if got := slices.Collect(maps.Values(went)); !slices.Equal(got, []int{tc.together}) || warned != wantWarning {
+				t.Errorf("pods went to %v with a warning: %t, want %d on one node and %t", went, warned, tc.together, wantWarning)
+			}
+		})
+	}
+}
+
+// Only n0 has the image, and the pulls on all other nodes are throttled, so the plan has no other node.
+func TestNodesThatFailToPullAreNoReasonToPackFurther(t *testing.T) {
+	t.Parallel()
+	for _, lane := range []Lane{LaneNormal, LaneRepair, LaneRollback} {
+		m := followed(100, 0, 4, 30)
+		m.haveWeb("n0")
+		m.groupAs(Group{ID: "web", Workload: "web", Class: core.ClassRollout, Lane: lane, Follow: &Follow{MinNodes: 3}}, 0)
+		for _, node := range []core.NodeID{"n1", "n2", "n3"} {
+			m.refusedOn(node, "web", 1)
+		}
+		for range 7 {
+			m.create("web")
+		}
+		m.probe()
+		if pods, _ := sentTo(m.decide(), "web"); pods["n0"] != 5 {
+			t.Errorf("lane %q: the pods go to %v, want half of the 10 on n0", lane, pods)
+		}
+	}
+}
+
+func TestEachFurtherPodOnANodeHasALowerDeletionCost(t *testing.T) {
+	t.Parallel()
+	for transient, want := range map[bool][]int{false: {-3, -2, -2, -1, -1, 0}, true: make([]int, 6)} {
+		m := followed(100, 0, 6, 30)
+		m.haveWeb("n0", "n1")
+		m.follower("web", Follow{MinNodes: 3, Transient: transient}, 0)
+		m.leap(m.create("web"), "n0")
+		for range 6 {
+			m.create("web")
+		}
+		var costs []int
+		for _, r := range m.decide().Releases {
+			for i := range r.Count {
+				costs = append(costs, r.DeletionCost(i))
+			}
+		}
+		if slices.Sort(costs); !slices.Equal(costs, want) {
+			t.Errorf("pods of a Job: %t: the costs are %v, want %v", transient, costs, want)
+		}
 	}
 }

@@ -123,7 +123,7 @@ func waitMatters(before, now time.Duration) bool {
 
 // waitOfPods returns how long the pods of an account will wait, as far as placement tells waits apart.
 func (a *accountState) waitOfPods() time.Duration {
-	return min(a.supply.Wait(a.ofPods), placement.PriceOfConcentration+time.Second)
+	return min(a.supply.Wait(a.ofPods), placement.WorthAnyPacking)
 }
 
 // offerOf returns what an account offers in a turn that has released no pod.

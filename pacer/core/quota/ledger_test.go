@@ -90,7 +90,8 @@ func TestAFallIsNotTakenForPullsThatWereThrottled(t *testing.T) {
 		l.Throttled(clock(4), 0)
 		read(l, says(5, 0))
 		read(l, says(600, 100))
-		if got := l.AvailableAfterWait(clock(600), core.ClassNodeCritical); got != 96 {
+		l.wait = wait{since: clock(600).Add(-firstBackOff)} // after such a wait, the margin for others is gone
+		if got := l.Available(clock(600), core.ClassNodeCritical, Demand{}); got != 96 {
 			t.Errorf("the fall was seen first: %t: available %d, want 96", fallFirst, got)
 		}
 	}

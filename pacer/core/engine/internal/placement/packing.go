@@ -12,9 +12,10 @@ const (
 	PriceOfTransient = 2 * time.Second
 	// PriceOfSoundSpread is low, because little is lost. A shorter wait is within the spread of pull times anyway.
 	PriceOfSoundSpread = 15 * time.Second
-	// PriceOfConcentration applies beyond a sound spread. It is above every forecast, and is the kubelet's longest back-off. Any longer
-	// wait is worth the same packing.
+	// PriceOfConcentration applies beyond a sound spread. It is above every forecast, and is the kubelet's longest back-off.
 	PriceOfConcentration = 5 * time.Minute
+	// WorthAnyPacking is a wait above every price that can be paid.
+	WorthAnyPacking = PriceOfConcentration + time.Second
 	// NeverWorthIt is higher than any wait.
 	NeverWorthIt = time.Duration(math.MaxInt64)
 )

@@ -17,18 +17,15 @@ func TestThePriceOfPacking(t *testing.T) {
 		want     time.Duration
 	}{
 		"a node of its own":              {Packing{Pods: 3, Forbidden: true}, 1, 0},
-		"the owner forbids it":           {Packing{Pods: 200, Forbidden: true}, 2, NeverWorthIt},
-		"a Job":                          {Packing{Pods: 9, Transient: true, Lasting: true}, 9, 2 * time.Second},
-		"all pods of a rollout":          {Packing{Pods: 2, RollsOut: true}, 2, NeverWorthIt},
-		"all pods for good":              {Packing{Pods: 3, Lasting: true}, 3, NeverWorthIt},
-		"a sound spread":                 {Packing{Pods: 200, Lasting: true}, 14, 15 * time.Second},
-		"one more, for good":             {Packing{Pods: 200, Lasting: true}, 15, 10 * time.Minute},
-		"one more, in a rollout":         {Packing{Pods: 200, RollsOut: true}, 15, time.Minute},
-		"one more, in a scale-up":        {Packing{Pods: 200}, 15, 30 * time.Second},
-		"two of three in a rollout":      {Packing{Pods: 3, RollsOut: true}, 2, 2 * time.Minute},
-		"the same with an emptyDir":      {Packing{Pods: 3, RollsOut: true, Lasting: true}, 2, 20 * time.Minute},
-		"the same with anti-affinity":    {Packing{Pods: 3, RollsOut: true, PrefersApart: true}, 2, 4 * time.Minute},
-		"a lost pod joins its only twin": {Packing{Pods: 2}, 2, time.Minute},
+		"it is forbidden":                {Packing{Pods: 200, Forbidden: true}, 2, NeverWorthIt},
+		"a Job":                          {Packing{Pods: 9, Transient: true}, 9, 2 * time.Second},
+		"a sound spread":                 {Packing{Pods: 200, RollsOut: true}, 14, 15 * time.Second},
+		"the same with anti-affinity":    {Packing{Pods: 200, PrefersApart: true}, 14, 30 * time.Second},
+		"one more, in a rollout":         {Packing{Pods: 200, RollsOut: true}, 15, NeverWorthIt},
+		"one more, in a scale-up":        {Packing{Pods: 200}, 15, 5 * time.Minute},
+		"half, rounded up":               {Packing{Pods: 7}, 4, 5 * time.Minute},
+		"more than that":                 {Packing{Pods: 7}, 5, NeverWorthIt},
+		"a lost pod joins its only twin": {Packing{Pods: 2}, 2, NeverWorthIt},
 	} {
 		tc.packing.MinNodes = 3
 		if got := tc.packing.Price(tc.together); got != tc.want {
