@@ -61,3 +61,10 @@ func TestACrowdedWorkloadIsLeftAlone(t *testing.T) {
 		}
 	}
 }
+
+// runWebElsewhere adds running pods of web on a node outside its pool, so that half of the workload is that much larger.
+func (m *machine) runWebElsewhere(pods int) {
+	for i := range pods {
+		m.observe(Event{Pod: &Pod{ID: core.PodID(fmt.Sprint("elsewhere-", i)), Group: "web", Phase: PodPulled, Node: "elsewhere", Ran: true}})
+	}
+}

@@ -27,6 +27,7 @@ func throttledBesideACache() (*machine, *machinePod) {
 	m := followed(100, 0, 3, 9)
 	m.haveWeb("n1", "n2")
 	m.groupAs(Group{ID: "web", Workload: "web", Class: core.ClassRollout, Follow: &Follow{MinNodes: 3}}, 0)
+	m.runWebElsewhere(2)
 	return m, m.pods[m.refusedOn("n0", "web", 1)[0]]
 }
 
@@ -94,6 +95,7 @@ func TestALostEvictionIsRepeatedAfterAnotherSuccessorMissedTheWebhook(t *testing
 		m.haveWeb("n1")
 		m.spare("n1", 2)
 		m.groupAs(Group{ID: "web", Workload: "web", Class: core.ClassRollout, Follow: &Follow{MinNodes: 3}}, 0)
+		m.runWebElsewhere(2)
 		m.refusedOn("n0", "web", 2)
 		m.evictable(nil)
 		evictions := m.decide().Evictions

@@ -141,6 +141,7 @@ func TestWhatNeedsNoPullGoesWhilePullsAreRefused(t *testing.T) {
 	m := followed(100, 50, 15, 30)
 	m.observe(Event{Node: &Node{ID: "n3", Zone: "a", Images: []core.Image{"web"}}})
 	m.follower("web", Follow{MinNodes: 1}, 3)
+	m.runWebElsewhere(9) // 3 of 12 on a node are a sound spread
 	m.observe(Event{Failed: &PullFailed{Image: "other", Account: hub, At: m.now, Failure: feedback.Failure{Class: feedback.Throttled}}})
 	d := m.decide()
 	if pods, units := sentTo(d, "web"); pods["n3"] != 3 || units != 0 {
@@ -174,15 +175,15 @@ func TestTheSchedulerIsToldWhereAPreferenceIsTooWeak(t *testing.T) {
 	}
 }
 
-// A pod that replaces a lost one is never held. It goes to the node with its image, even if that carries half of the
-// workload by then. If no such node has room, a few nodes pull for all.
+// A pod that replaces a lost one is never held. It goes to the node with its image, until that carries half of the
+// workload. A few nodes pull for the others.
 func TestPodsThatReplaceLostOnesFollowTheirImage(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {
 		room, onWarm, nodes int
 		units               core.Units
 	}{
-		"room for all":    {8, 8, 1, 0},
+		"room for all":    {8, 4, 2, 1},
 		"room for two":    {2, 2, 4, 3}, // the other 6 take 2 places on each of 3 nodes
 		"no node has any": {0, 0, 1, 0}, // the scheduler may find one
 	} {
@@ -203,33 +204,29 @@ func TestPodsThatReplaceLostOnesFollowTheirImage(t *testing.T) {
 	}
 }
 
-// A StatefulSet creates one pod after the other, and each goes at once. When the units are gone they join their image.
-// If pods come faster than readings, they still get
-// two nodes.
+// Four pods come one after the other, and each goes at once. They get two nodes, even if they come faster than readings.
 func TestPodsThatComeOneByOneDoNotStandOnOneNode(t *testing.T) {
 	t.Parallel()
-	for _, tc := range []struct {
-		left  core.Units
-		every time.Duration // shorter than the lag of readings: no reading contains the first pull yet
-		nodes int
-	}{{1, 10 * time.Second, 1}, {2, time.Second, 2}} {
-		m := followed(100, tc.left, 15, 30)
-		m.groupAs(Group{ID: "db", Workload: "db", Class: core.ClassRollout, Lane: LaneRepair, Follow: &Follow{MinNodes: 3}}, 0)
-		m.observe(Event{Shape: &ImageShape{Image: "db", Manifests: 2}}) // it may be charged twice
+	for _, every := range []time.Duration{10 * time.Second, time.Second} { // after a second, no reading contains the first pull yet
+		m := followed(100, 2, 15, 30)
+		web := Group{ID: "web", Workload: "web", Class: core.ClassRollout, Lane: LaneRepair, Follow: &Follow{MinNodes: 3}}
 		nodes := map[core.NodeID]int{}
-		for range 4 {
-			id := m.create("db")
+		for i := range 4 {
+			web.More = 3 - i
+			m.groupAs(web, 0)
+			m.observe(Event{Shape: &ImageShape{Image: "web", Manifests: 2}}) // it may be charged twice
+			id := m.create("web")
 			m.carryOut(m.decide())
 			node := m.pods[id].to
 			nodes[node]++
 			m.bind(id, node)
 			m.finish(id)
-			if m.advance(tc.every); tc.every > time.Second {
+			if m.advance(every); every > time.Second {
 				m.probe()
 			}
 		}
-		if len(nodes) != tc.nodes || m.denied > 0 {
-			t.Errorf("%d units are left: pods go to %v and %d are refused, want %d nodes and none", tc.left, nodes, m.denied, tc.nodes)
+		if len(nodes) != 2 || m.denied > 0 {
+			t.Errorf("a pod every %v: they go to %v and %d are refused, want 2 nodes and none", every, nodes, m.denied)
 		}
 	}
 }
@@ -390,7 +387,7 @@ func TestGoingBackCostsWhatItPulls(t *testing.T) {
 func TestNoMorePodsGoToANodeThanItsKubeletLooksFor(t *testing.T) {
 	t.Parallel()
 	m := followed(100, 1, 15, 30)
-	m.follower("web", Follow{MinNodes: 1}, 18)
+	m.follower("web", Follow{MinNodes: 1, Transient: true}, 18)
 	pulls := core.NodeID("")
 	for _, want := range []int{10, 5, 3} {
 		d := m.decide()

@@ -37,10 +37,11 @@ func (t *turn) gainOn(a *accountState, c *candidate) time.Duration {
 	if c.group.Lane == LaneRepair && a.supply.LacksNow(asked.Units) {
 		// A replacement does not wait at its gate. It would be throttled, and then be evicted; see gainOfRescue.
 		wait = max(wait, a.supply.WaitAfter429(t.now))
+	}
+	wouldFail := a.supply.LacksNow(asked.Units) || !a.supply.Serves()
+	if c.group.Lane == LaneRepair && wouldFail && c.group.revision.fullestPlaced() > 1 {
 		// Without Pace it would not wait at all, because the nodes whose pulls Pace has saved would have its images.
-		if c.group.revision.fullestPlaced() > 1 {
-			return max(wait, placement.WorthAnyPacking)
-		}
+		return max(wait, placement.WorthAnyPacking)
 	}
 	if a.supply.State != supply.Limited || wait >= supply.LongestForecast || t.seldomCharged(c, a.account) || c.repairsPayEach() {
 		return wait

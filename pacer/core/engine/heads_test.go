@@ -97,6 +97,7 @@ func TestAlwaysGoesToTheAccountThatAnswers(t *testing.T) {
 			m.answer("empty", 429, 0)
 			m.answer("full", 200, 100)
 			m.alwaysPulling(Group{Follow: follow}, 4, "empty", "full")
+			m.runWebElsewhere(4)
 			d := m.decide()
 			if got := releasedOf(d, "web"); got != 4 {
 				t.Errorf("%d pods go, want 4", got)
@@ -159,6 +160,7 @@ func TestNoPodIsEvictedTowardsAThrottledHead(t *testing.T) {
 		m := followed(100, 1, 3, 9)
 		m.haveWeb("n1")
 		m.alwaysPulling(Group{Lane: LaneRepair, Follow: &Follow{MinNodes: 3}}, 0, hub)
+		m.runWebElsewhere(2)
 		m.refusedOn("n0", "web", 2)
 		m.evictable(nil)
 		m.answer(hub, status, 0)

@@ -11,6 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine/internal/placement"
 	"github.com/pullpace/pace/pacer/core/quota"
 )
 
@@ -48,9 +49,8 @@ const (
 	rescueWithin = 2*time.Second + lossFaults*(TurnIdle+time.Second)
 )
 
-// A throttled pod ends up on a node that has its image and capacity within seconds. That holds whatever the probes say,
-// whether the circuit breaker is open, whenever the leader changes, and although one node then has more than half of the
-// workload.
+// A throttled pod ends up within seconds on a node that has its image and capacity, if that keeps the spread sound. That holds whatever
+// the probes say, whether the circuit breaker is open, and whenever the leader changes.
 func TestAThrottledPodReachesANodeWithItsImageWithinSeconds(t *testing.T) {
 	t.Parallel()
 	rescued := 0
@@ -81,13 +81,13 @@ func TestAThrottledPodReachesANodeWithItsImageWithinSeconds(t *testing.T) {
 }
 
 func newLoss(t *rapid.T) *loss {
-	replicas := rapid.IntRange(2, 12).Draw(t, "replicas")
+	replicas := rapid.IntRange(8, 12).Draw(t, "replicas") // two on a node are sound
 	l := &loss{
 		t: t, engine: New(Config{}), now: epoch, account: Account{ID: hub, Host: "docker.io"},
 		hasImage: map[core.NodeID]bool{}, capacity: replicas, groups: map[Lane]Group{}, pods: map[core.PodID]*lossPod{},
 		lane: rapid.SampledFrom([]Lane{LaneRepair, LaneNormal}).Draw(t, "lane"),
 	}
-	warm := rapid.IntRange(2, 3).Draw(t, "nodes with the image")
+	warm := rapid.IntRange(1+placement.PerNode(replicas, 2), replicas).Draw(t, "nodes with the image")
 	for i := range warm + rapid.IntRange(1, 6).Draw(t, "nodes without") {
 		id := core.NodeID(fmt.Sprintf("n%d", i))
 		l.nodes = append(l.nodes, id)

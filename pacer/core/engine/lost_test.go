@@ -1,6 +1,8 @@
 package engine
 
 import (
+	"fmt"
+	"maps"
 	"testing"
 	"time"
 
@@ -9,12 +11,14 @@ import (
 	"github.com/pullpace/pace/pacer/core/feedback"
 )
 
-// withWeb has four nodes with capacity, an ample quota, and the Deployment shop/web without pods.
+// withWeb has four nodes with capacity, an ample quota, and the Deployment shop/web. Its 10 other pods run outside these nodes, so that
+// three pods on a node are a sound spread.
 func withWeb() *machine {
 	m := followed(1000, 1000, 4, 9)
 	m.observe(Event{Account: &Account{ID: hub, Host: "docker.io", Learn: true}})
 	m.groupAs(Group{ID: "web", Workload: "Deployment/shop/web", Class: core.ClassRollout, Follow: &Follow{MinNodes: 3}}, 0)
 	m.evictable(nil)
+	m.runWebElsewhere(10)
 	return m
 }
 
@@ -220,6 +224,9 @@ func TestAfterARestartOnlyRunningPodsShowWhereAnImageRan(t *testing.T) {
 			{Node: &Node{ID: "n0"}}, {Node: &Node{ID: "n1", Images: []core.Image{"web"}}}, {Spare: &Spare{Node: "n1", Pods: 9}},
 			{Pool: &Pool{ID: "all", Nodes: []core.NodeID{"n0", "n1"}}}, {Group: &web},
 		}}
+		for i := range 6 {
+			w.Events = append(w.Events, Event{Pod: &Pod{ID: core.PodID(fmt.Sprint("elsewhere-", i)), Group: "web", Phase: PodPulled, Node: "elsewhere"}})
+		}
 		if stillRuns {
 			w.Events = append(w.Events, Event{Pod: new(m.pods[sibling].Pod)})
 		}
@@ -230,5 +237,38 @@ func TestAfterARestartOnlyRunningPodsShowWhereAnImageRan(t *testing.T) {
 		if got := m.decide().Evictions; len(got) != want {
 			t.Errorf("the sibling still runs: %t. Evictions %+v, want %d", stillRuns, got, want)
 		}
+	}
+}
+
+// Two pods run on n1 and n2, and four more are refused on n0. A third pod on a node is beyond a sound spread, and so is a second.
+func TestALostImageConcentratesAWorkloadOnlyIfItStaysLost(t *testing.T) {
+	t.Parallel()
+	m := withWeb()
+	for i := range 10 {
+		m.observe(Event{PodGone: core.PodID(fmt.Sprint("elsewhere-", i))})
+	}
+	m.runOn("n1", "web")
+	m.runOn("n2", "web")
+	var refused []core.PodID
+	for range 4 {
+		refused = append(refused, m.createWithWeb("web"))
+		m.bind(refused[len(refused)-1], "n0")
+	}
+	// The kubelet tries after 0, 10, 30, 70 and 150 s. Only four times the last is above five minutes.
+	for _, pause := range []time.Duration{0, 10, 20, 40, 80} {
+		if got := m.decide().Evictions; len(got) > 0 {
+			t.Fatalf("evictions %+v before the pause of %d s, want none", got, pause)
+		}
+		m.advance(pause * time.Second)
+		for _, id := range refused {
+			m.failWith(id, feedback.NotFound)
+		}
+	}
+	to := map[core.NodeID]int{}
+	for _, e := range m.decide().Evictions {
+		to[e.Node]++
+	}
+	if !maps.Equal(to, map[core.NodeID]int{"n1": 2, "n2": 2}) {
+		t.Errorf("the successors go to %v, want two to each node with the image", to)
 	}
 }

@@ -34,7 +34,7 @@ func discourageN1(m *machine, _ []core.PodID) {
 	m.observe(Event{Pool: &Pool{ID: "all", Nodes: []core.NodeID{"n0", "n1", "n2"}, Discouraged: []core.NodeID{"n1"}}})
 }
 
-// Four pods were refused, and no unit is left. As many are replaced as find room where their image is.
+// Four of eight pods were refused, and no unit is left. As many are replaced as find room where their image is.
 func TestRefusedPodsMoveToNodesThatHaveTheirImage(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {
@@ -53,7 +53,13 @@ func TestRefusedPodsMoveToNodesThatHaveTheirImage(t *testing.T) {
 			m.pods[refused[0]].Protected = true
 			m.see(m.pods[refused[0]])
 		}, want: 3},
-		// All four, although that is more than half of the workload on one node.
+		"two of its pods run there": {room: 9, follow: &Follow{MinNodes: 3}, edit: func(m *machine, _ []core.PodID) {
+			m.runOn("n1", "web")
+			m.runOn("n1", "web")
+		}, want: 3}, // 5 of 10
+		"the pods are stateful": {room: 9, follow: &Follow{MinNodes: 3}, edit: func(m *machine, _ []core.PodID) {
+			m.likeWeb("web", func(g *Group) { g.Stateful = true })
+		}, want: 1},
 		"a release": {room: 9, follow: &Follow{MinNodes: 3}, edit: func(m *machine, _ []core.PodID) {
 			m.groupAs(Group{ID: "web", Workload: "web", Class: core.ClassRollout, Follow: &Follow{MinNodes: 3}}, 0)
 		}, want: 4},
@@ -79,6 +85,7 @@ func TestRefusedPodsMoveToNodesThatHaveTheirImage(t *testing.T) {
 			m.observe(Event{Node: &Node{ID: "n1", Zone: "b", Images: []core.Image{"web"}}})
 			m.spare("n1", tc.room)
 			m.groupAs(Group{ID: "web", Workload: "web", Class: core.ClassRollout, Lane: LaneRepair, Follow: tc.follow}, 0)
+			m.runWebElsewhere(4)
 			refused := m.refusedOn("n0", "web", 4)
 			if tc.edit != nil {
 				tc.edit(m, refused)

@@ -105,7 +105,9 @@ func TestANewLeaderSendsNoRepairToPullWithUnitsThatWereSpent(t *testing.T) {
 	m.now = m.now.Add(4 * time.Second)
 	m.groupAs(Group{ID: "web", Workload: "web", Class: core.ClassRollout, Lane: LaneRepair, Follow: &Follow{MinNodes: 3}}, 0)
 	for _, node := range []core.NodeID{"n0", "n0", "n0", "n1", "n1", "n1"} {
-		m.leap(m.create("web"), node)
+		id := m.create("web")
+		m.pods[id].Placed = true
+		m.leap(id, node)
 	}
 	m.decide()
 	m.haveWeb("n0", "n1")

@@ -271,6 +271,9 @@ func (p *placer) preferWarm() {
 				r.Nodes = []core.NodeID{r.Node}
 			case r.Node != "":
 				r.Nodes = c.targets.preferredNodes()
+				if len(r.Nodes) == 0 {
+					r.Nodes = []core.NodeID{r.Node}
+				}
 			case c.gainIfSpread > 0 && (c.group.Whole || !p.turn.cluster.canPlace(c.group)):
 				// Other pods get such nodes from a plan, or not at all. Releases in quick succession may prefer the same node, and
 				// would be packed without paying the price.

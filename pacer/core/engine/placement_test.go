@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"testing"
@@ -86,8 +85,8 @@ func TestDiscouragedNodesAreALastResort(t *testing.T) {
 	}
 }
 
-// Four of 8 pods run on n1, and the node of the other four is lost. The last reading said that 5 pulls are left, but others
-// have taken them. All four must go to n1, unless a new reading says that more nodes can pull.
+// Four of 16 pods are lost, and n1 has their image. The last reading said that 52 of 100 pulls are left, but others may have taken
+// them. All four must go to n1, which is a sound spread, unless a new reading says that more nodes can pull.
 func TestRepairsDoNotPullOnAnOutdatedReading(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {
@@ -101,17 +100,14 @@ func TestRepairsDoNotPullOnAnOutdatedReading(t *testing.T) {
 			m.observe(Event{Failed: &PullFailed{Image: "other", Account: hub, At: m.now, Failure: throttled}})
 		}},
 		"the next probe gets no answer in time": {then: func(m *machine) { m.advance(time.Minute) }},
-		"a new reading confirms it":             {then: func(m *machine) { m.probe() }, pulls: 2}, // pairs are a sound spread of 8 pods
+		"a new reading confirms it":             {then: func(m *machine) { m.probe() }, pulls: 2}, // these leave half of the quota
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			m := followed(12, 5, 8, 30)
+			m := followed(100, 52, 8, 30)
 			m.groupAs(Group{ID: "web", Workload: "web", Class: core.ClassRollout, Lane: LaneRepair, Follow: &Follow{MinNodes: 2, Nominate: true}}, 0)
-			for i := range 4 {
-				m.engine.cluster.replacing = true // these pods ran before, and are charged nothing
-				m.observe(Event{Pod: &Pod{ID: core.PodID(fmt.Sprint("running-", i)), Group: "web", Phase: PodPulled, Node: "n1"}})
-				m.engine.cluster.replacing = false
-			}
+			m.haveWeb("n1")
+			m.runWebElsewhere(12)
 			m.advance(time.Second)
 			tc.then(m)
 			for range 4 {
@@ -139,6 +135,7 @@ func TestPodsPassAnOpenCircuitBreakerToNodesWithTheirImage(t *testing.T) {
 	}
 	m.observe(Event{Failed: &PullFailed{Image: "other", Account: hub, At: m.now, Failure: throttled}})
 	m.follower("web", Follow{MinNodes: 2, Nominate: true}, 8)
+	m.runWebElsewhere(8) // 4 of 16 on a node are a sound spread
 	if pods, pulls := sentTo(m.decide(), "web"); pods["n0"] != 4 || pods["n1"] != 4 || pulls != 0 {
 		t.Errorf("pods go to %v for %d pulls, want 4 to each of n0 and n1 for none", pods, pulls)
 	}
@@ -199,7 +196,7 @@ func TestAGuessedPriceConcentratesNoWorkloadAtOnce(t *testing.T) {
 	}{
 		"a rollout keeps a sound spread": {rollout: true, corrected: true, fullest: 2},
 		"missing pods wait only at half": {corrected: true, fullest: 3},
-		"the guess stays":                {rollout: true, fullest: 4},
+		"the guess stays":                {fullest: 4},
 	} {
 		m := followed(100, 4, 8, 30)
 		if tc.rollout {

@@ -118,18 +118,18 @@ func TestTheNextEngineKnowsImagesThatNodesDoNotListYet(t *testing.T) {
 func TestRepairsGoByANewReading(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {
-		then   func(m *machine)
-		onWarm int
+		then  func(m *machine)
+		pulls bool
 	}{
-		"units are left": {(*machine).probe, 0},
+		"units are left": {(*machine).probe, true},
 		"builds took them": {func(m *machine) {
 			m.charged = append(m.charged, slices.Repeat([]time.Time{m.now}, int(m.remaining()))...)
 			m.probe()
-		}, 4},
-		"no answer comes": {func(m *machine) { m.now = m.now.Add(readingWithin) }, 4},
+		}, false},
+		"no answer comes": {func(m *machine) { m.now = m.now.Add(readingWithin) }, false},
 		"a pull is refused": {func(m *machine) {
 			m.observe(Event{Failed: &PullFailed{Image: "other", Account: hub, At: m.now, Failure: throttled}})
-		}, 4},
+		}, false},
 	} {
 		m := drained(20, func(m *machine, p Pod) {
 			m.observe(Event{PodGone: p.ID})
@@ -137,13 +137,14 @@ func TestRepairsGoByANewReading(t *testing.T) {
 				m.now = m.now.Add(time.Minute)
 			}
 		})
+		m.runWebElsewhere(56) // 8 of 64 on a node are a sound spread
 		d := m.decide()
 		if len(d.Releases) > 0 || d.Holds[0].Reason != core.WaitingForReading || d.Probes[0].At.After(m.now) || d.Wake.After(m.now.Add(readingWithin)) {
 			t.Fatalf("%s: %+v, want a probe now, and a look at the pods within 2 s", name, d)
 		}
 		tc.then(m)
-		if pods, _ := sentTo(m.decide(), "web"); pods["n0"] != tc.onWarm || pods["n0"]+pods["n2"]+pods["n3"] != 4 {
-			t.Errorf("%s: they go to %v, want all 4, and %d of them to n0", name, pods, tc.onWarm)
+		if pods, _ := sentTo(m.decide(), "web"); (pods["n0"] < 4) != tc.pulls || pods["n0"]+pods["n2"]+pods["n3"] != 4 {
+			t.Errorf("%s: they go to %v, want all 4, and some to a node that pulls: %t", name, pods, tc.pulls)
 		}
 	}
 }
@@ -156,6 +157,7 @@ func TestRepairsThatShareAPullWaitForNoReading(t *testing.T) {
 	m.spare("n0", 2)
 	m.now = m.now.Add(time.Minute)
 	m.groupAs(Group{ID: "web", Workload: "web", Class: core.ClassRollout, Lane: LaneRepair, Follow: &Follow{MinNodes: 3}}, 2)
+	m.runWebElsewhere(2)
 	if pods, units := sentTo(m.decide(), "web"); pods["n0"] != 2 || units != 1 {
 		t.Errorf("they go to %v for %d units, want both to n0 for the price of one pull", pods, units)
 	}

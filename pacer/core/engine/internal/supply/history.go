@@ -71,7 +71,7 @@ func (h *History) isFailing(now time.Time) bool {
 	return !h.failingSince.IsZero() && now.Sub(h.failedAt) <= incidentEndsAfter
 }
 
-// The bounds of a wait whose end nobody knows. The shortest justifies packing that can be undone, and no other.
+// The bounds of a wait whose end nobody knows. The shortest justifies no more than a sound spread.
 const (
 	shortestUnknownWait = 3 * time.Minute
 	longestUnknownWait  = time.Hour
