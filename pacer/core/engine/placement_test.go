@@ -114,7 +114,7 @@ func TestRepairsDoNotPullOnAnOutdatedReading(t *testing.T) {
 				m.create("web")
 			}
 			d := m.decide()
-			if len(d.Releases) == 0 {
+			if len(d.Holds) > 0 {
 				m.advance(readingWithin)
 				d = m.decide()
 			}
