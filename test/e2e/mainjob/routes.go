@@ -178,5 +178,19 @@ func upgradeLosesNothing(ctx context.Context, s *stage.Stage, steps ...func() er
 		}
 	}
 	s.Host.SetLimit(0, 10*stage.Limit)
-	return errors.Join(s.Await(ctx, "waits"), s.CheckNoneRefused())
+	return errors.Join(s.Await(ctx, "waits"), s.CheckNoneRefused(), checkCannotChangeJobs(ctx, s))
+}
+
+// checkCannotChangeJobs returns an error if an upgrade has left the webhook on Jobs, or the permission to patch them.
+func checkCannotChangeJobs(ctx context.Context, s *stage.Stage) error {
+	webhooks := s.Kubectl(ctx, "get", "mutatingwebhookconfiguration", "pacer", "-o", "jsonpath={.webhooks[*].name}")
+	err := webhooks.Tells(0, "pods.pullpace.dev")
+	if strings.Contains(webhooks.Stdout, "jobs.pullpace.dev") {
+		err = errors.Join(err, fmt.Errorf("the webhook on Jobs is left: %s", webhooks.Stdout))
+	}
+	for _, account := range []string{"pacer", "pacer-failsafe"} {
+		user := "system:serviceaccount:" + v1alpha1.Namespace + ":" + account
+		err = errors.Join(err, s.Kubectl(ctx, "auth", "can-i", "patch", "jobs", "-n", s.Name, "--as", user).Tells(1, "no"))
+	}
+	return err
 }
