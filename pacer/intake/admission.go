@@ -7,6 +7,9 @@ import (
 	"github.com/pullpace/pace/pacer/core"
 )
 
+// LeadWithin is how long a pod that does not wait has our gate at most. A turn takes a few seconds at most.
+const LeadWithin = 15 * time.Second
+
 // Situation is what decides whether pods that a policy selects are held as they are created.
 type Situation struct {
 	// Enforced and Watched are the policy's modes Enforce and Shadow. With neither nothing is held.

@@ -44,7 +44,7 @@ func (a *admission) judge(w *workload, revision int32, pods int) core.Reason {
 
 // leads reports whether pods of a workload that never wait for the limit are sent to nodes that have their image.
 func (a *admission) leads(w *workload) bool {
-	return !w.neverHeld && a.policy.EngineFollow() != nil && a.held[w.spec.Namespace] < a.maxHeld
+	return a.enforce && !w.neverHeld && a.policy.EngineFollow() != nil && a.held[w.spec.Namespace] < a.maxHeld
 }
 
 // pass reports whether a new pod of a group starts without a turn, and counts it if so.

@@ -105,9 +105,14 @@ func (c *controller) Gate(id model.PodID) bool {
 		c.pods.hold(id)
 	case w.spec.Kind == scenario.Rollout && g.lane != engine.LaneRepair: // its step was held, and pays
 		c.steps.markPod(id)
-	case w.patience() == intake.MustStart:
-	case w.spec.Kind == scenario.Rollout, w.spec.Kind == scenario.StatefulSet, w.patience() == intake.MayBePlaced:
-		// The pod is held only until a turn has chosen its node.
+	case w.patience() == intake.MustStart, w.patience() == intake.MayBePlaced && !c.admission.leads(w):
+	case w.patience() == intake.MayBePlaced:
+		if c.admission.pass(g) {
+			c.pods.states[id].released = max(1, c.world.Now())
+		} else {
+			c.pods.hold(id)
+		}
+	case w.spec.Kind == scenario.Rollout, w.spec.Kind == scenario.StatefulSet: // it is held only until a turn has chosen its node
 		if c.admission.leads(w) && !c.admission.pass(g) {
 			c.pods.hold(id)
 		}

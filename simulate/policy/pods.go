@@ -283,6 +283,9 @@ func (p *pods) tellState(id model.PodID) {
 	switch pod.Phase {
 	case model.PodGated:
 		out.Phase, out.HoldUntil = engine.PodGated, clock(pod.Created+p.policy.HoldFor(g.workload.class))
+		if g.workload.patience() == intake.MayBePlaced {
+			out.HoldUntil = clock(pod.Created + intake.LeadWithin)
+		}
 		if s, replacesKept := p.successors[id]; replacesKept {
 			out.AwaitsPredecessor = s.awaits
 			if s.prepared != model.None {

@@ -84,11 +84,11 @@ func (p *watchedPacer) Gate(id model.PodID) bool {
 	switch {
 	case held:
 		p.laws.checkWrite("gates " + podName(id))
-		if !verdict.Hold {
+		if !verdict.Hold && !verdict.Lead {
 			p.findings.fail("the simulator gates %s, which the webhook admits as %s", podName(id), verdict.Reason)
 		}
 		gate.Hold(pod.object, now, verdict.MaxHold)
-	case verdict.Hold:
+	case verdict.Hold, verdict.Lead:
 		gate.Pass(pod.object, now, string(core.Budget))
 	}
 	metav1.SetMetaDataAnnotation(&pod.object.ObjectMeta, v1alpha1.AnnotationSeen, now.Format(time.RFC3339))

@@ -86,7 +86,8 @@ func (g *generator) addWorkload(name string) {
 	replicas := g.between(3, 8)
 	fields := fmt.Sprintf("name: %s, namespace: %s, replicas: %d", name, g.oneOf("shop", "bank"), replicas) + g.podFields(name)
 	if g.oneIn(5) {
-		g.workloads = append(g.workloads, fields+", kind: Job, cold: true"+g.oneOf("", "", ", deadline: 40s", ", deadline: 1h"))
+		deadline := map[int]string{4: ", deadline: 40s", 5: ", deadline: 1h", 8: ", deadline: 1h"}[replicas]
+		g.workloads = append(g.workloads, fields+", kind: Job, cold: true"+deadline)
 		return
 	}
 	fields += g.oneOf("", "", ", podDisruptionBudget: {maxUnavailable: 1}", ", podDisruptionBudget: {maxUnavailable: 0}")

@@ -51,10 +51,6 @@ type Verdict struct {
 // Passes reports whether the pod starts without a gate, as it would have been released at once.
 func (v Verdict) Passes() bool { return v.Reason == core.Budget || v.Reason == core.Warm }
 
-// leadWithin is how long a pod that does not wait has our gate at most. A turn takes a few
-// seconds at most.
-const leadWithin = 15 * time.Second
-
 // Judge decides whether a pod is held at admission. In doubt it is not.
 func (r *Rules) Judge(c Case) Verdict { return r.judge(c, c.heldSingly()) }
 
@@ -98,7 +94,7 @@ func (r *Rules) judge(c Case, holdable bool) Verdict {
 	case len(r.Budgeted(&c.Pod.Spec, c.Namespace.Labels)) == 0:
 		return Verdict{Reason: core.NoBudget}
 	}
-	v := Verdict{Reason: core.Excluded, Lead: true, MaxHold: leadWithin}
+	v := Verdict{Reason: core.Excluded, Lead: true, MaxHold: intake.LeadWithin}
 	if r.leadsRecreated(c, policy) {
 		v.Reason = core.Recreate
 	} else if holdable {
@@ -126,7 +122,7 @@ func (r *Rules) JudgeReplacement(c Case) (v Verdict, gated bool) {
 	if policy == nil || policy.Spec.Mode != v1alpha1.Enforce || c.Deployment != nil && !HoldsDeletions(r, c.Deployment, c.Namespace) {
 		return Verdict{}, false
 	}
-	v = Verdict{Reason: core.Excluded, Lead: true, MaxHold: leadWithin}
+	v = Verdict{Reason: core.Excluded, Lead: true, MaxHold: intake.LeadWithin}
 	if c.Deployment != nil && !workload.Recreates(c.Deployment) {
 		v.MaxHold += policy.Spec.HoldFor(policy.ClassOf(c.Pod))
 	}
@@ -142,7 +138,7 @@ func (r *Rules) JudgeMoved(c Case) (v Verdict, gated bool) {
 	if v = r.Judge(c); v.Hold || v.Lead { // it may as well belong to a scale-up, which waits as usual
 		return v, true
 	}
-	return Verdict{Reason: core.Excluded, Lead: true, MaxHold: leadWithin}, true
+	return Verdict{Reason: core.Excluded, Lead: true, MaxHold: intake.LeadWithin}, true
 }
 
 // judgeHold decides about a pod that can be held, and that the policy selects.
