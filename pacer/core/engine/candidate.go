@@ -44,6 +44,7 @@ type candidate struct {
 	lacksRoom       bool            // the open nodes do not take its pods and those that compete with them
 	nodesFor        int             // see Hold.NodesFor
 	needsOnlyRoom   bool            // see Hold.Rest
+	narrowed        bool            // see turn.narrow
 	unpacked        bool            // see Release.Unpacked
 	early           bool            // see Release.Early
 	noColdNode      bool            // no node that would have to pull has capacity

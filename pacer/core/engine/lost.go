@@ -17,8 +17,6 @@ func (g *group) accessTo(image core.Image) lost.Access {
 	return lost.Access{Namespace: g.Namespace, Login: g.Login, Image: image}
 }
 
-func (g *group) useOf(image core.Image) lost.Use { return lost.Use{Workload: g.Workload, Image: image} }
-
 // noteRun notes that a container of a group has started on a node.
 func (c *cluster) noteRun(now time.Time, g *group, u *use, n *node) {
 	if u.paced && !g.Pinned {

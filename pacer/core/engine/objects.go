@@ -95,6 +95,14 @@ type node struct {
 	breaker        *feedback.Breaker // set while the node is to blame for failures
 }
 
+// imageUsers is what is known of an image that pods with pull secrets use.
+type imageUsers struct {
+	// downloaded has the namespaces of those pods, and whether the registry has served the image to each.
+	downloaded map[string]bool
+	// public says that the registry has served it to a pod without pull secrets.
+	public bool
+}
+
 // pool is a Pool with its nodes as sets.
 type pool struct {
 	Pool

@@ -46,6 +46,7 @@ func (t *turn) planPlacement() {
 			t.neededNodes.AddAll(t.cluster.poolNodes(c.group.Pool))
 		}
 	}
+	t.narrow(following)
 	t.widen(slices.Clone(following))
 	for _, c := range following {
 		t.trim(c)
@@ -85,21 +86,6 @@ func (t *turn) plansNoPacking(c *candidate) bool {
 	return usesAllNodes && t.gain(c) <= negligibleWait
 }
 
-// Packing is what decides how many pods of a workload may share a node.
-type Packing = placement.Packing
-
-// packingOf describes a group that can be placed.
-func (c *cluster) packingOf(g *group) placement.Packing {
-	return placement.Packing{
-		Pods:         g.revision.size(),
-		MinNodes:     g.Follow.MinNodes,
-		Forbidden:    g.Stateful || g.Owner.NeverPack,
-		Transient:    g.Follow.Transient,
-		PrefersApart: g.Follow.PrefersApart,
-		RollsOut:     g.Lane == LaneNormal && c.servesElsewhere(g.revision),
-	}
-}
-
 // followsImage reports whether the pods of a candidate go where their image is. They do if the wait is worth the least
 // packing that saves a pull.
 func (t *turn) followsImage(c *candidate) bool {
@@ -129,13 +115,17 @@ func (t *turn) followsImage(c *candidate) bool {
 		return g.Follow.Transient && c.gainIfSpread > placement.PriceOfTransient
 	}
 	p := t.cluster.packingOf(g)
-	return c.awaitsNodes() || p.Pods == 1 || c.gainIfSpread > p.Price(2) || t.hasUnusedWarmNode(g)
+	return c.awaitsNodes() || p.Pods == 1 || c.gainIfSpread > p.Price(2) || t.hasUnusedNodeWithAnImage(g)
 }
 
-// hasUnusedWarmNode reports whether a node has the images of a group, capacity, and no pod of it. Such a node costs nothing.
-func (t *turn) hasUnusedWarmNode(g *group) bool {
-	warm := t.snapshot.nodesWithImages(nil, g, false)
-	return warm.CountUpTo(1, t.cluster.nodesWithRoom(g.Pool, g.Size).all, g.occupiedNodes(), t.cluster.foreignCopies(g)) > 0
+// hasUnusedNodeWithAnImage reports whether a node has an image of a group, capacity, and no pod of it. Such a node saves a pull without
+// any packing.
+func (t *turn) hasUnusedNodeWithAnImage(g *group) bool {
+	withRoom := t.cluster.nodesWithRoom(g.Pool, g.Size).all
+	foreign := t.cluster.foreignCopies(g)
+	return slices.ContainsFunc(t.cluster.uses(g), func(u use) bool {
+		return u.paced && t.cluster.nodes.having(&u).CountUpTo(1, withRoom, g.occupiedNodes(), foreign) > 0
+	})
 }
 
 // paysEverywhere reports whether each pod of a candidate is charged on any node, as with imagePullPolicy Always on CRI-O.
@@ -171,6 +161,26 @@ func (t *turn) avoidsRefusals(g *group) bool {
 	})
 }
 
+// narrow plans no pull for spreading a scale-up over new nodes, for as long as the quota does not cover the plans. The scheduler fills
+// one new node after the other too, so those pulls could make pods wait that would not without Pace. [targets.mayShare] still keeps
+// the pods from a node that the scheduler would not choose.
+//
+// Example: a workload with a sidecar grows from 1 to 4 pods, beside another that needs the last 8 of 10 pulls. It takes 2 pulls, not 4.
+func (t *turn) narrow(line []*candidate) {
+	for _, c := range line {
+		plan := &c.targets.plan
+		if !c.awaitsNodes() || c.packing.RollsOut || plan.NodesUsed == 0 || plan.ZoneSkew > 0 || plan.Pulls == 0 {
+			continue
+		}
+		if t.gain(c) > placement.PriceOfConcentration {
+			c.narrowed = true
+			t.addDemand(c, -1)
+			c.targets.expectNodes(1)
+			t.addDemand(c, 1)
+		}
+	}
+}
+
 // widen spreads workloads over more nodes for as long as the wait for these pulls is below the price of doing without. Those on
 // the fewest nodes go first. It overwrites line.
 //
@@ -199,6 +209,9 @@ func (t *turn) widenOne(c *candidate) bool {
 		return false
 	}
 	price := c.packing.Price(plan.Share)
+	if c.narrowed {
+		price = min(price, placement.PriceOfConcentration)
+	}
 	if plan.Nodes() < c.packing.MinNodes {
 		price = max(price, soonEnough)
 	}

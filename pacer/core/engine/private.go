@@ -6,18 +6,13 @@ import (
 
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine/internal/bitset"
+	"github.com/pullpace/pace/pacer/core/engine/internal/lost"
 )
 
 // A kubelet may start any pod from an image that it has, whoever pulled it. Pace must not turn that into a way to run another
 // namespace's private image. So such a copy is no reason to choose a node. It still counts for what a pod costs there.
 
-// imageUsers is what is known of an image that pods with pull secrets use.
-type imageUsers struct {
-	// downloaded has the namespaces of those pods, and whether the registry has served the image to each.
-	downloaded map[string]bool
-	// public says that the registry has served it to a pod without pull secrets.
-	public bool
-}
+func (g *group) useOf(image core.Image) lost.Use { return lost.Use{Workload: g.Workload, Image: image} }
 
 // noteUser notes that a pod of a group has an image on its node, or waits for it there.
 func (c *cluster) noteUser(g *group, u *use) {

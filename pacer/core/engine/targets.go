@@ -15,6 +15,21 @@ import (
 
 const maxPreferred = 50 // how many nodes one preferred affinity term names
 
+// Packing is what decides how many pods of a workload may share a node.
+type Packing = placement.Packing
+
+// packingOf describes a group that can be placed.
+func (c *cluster) packingOf(g *group) placement.Packing {
+	return placement.Packing{
+		Pods:         g.revision.size(),
+		MinNodes:     g.Follow.MinNodes,
+		Forbidden:    g.Stateful || g.Owner.NeverPack,
+		Transient:    g.Follow.Transient,
+		PrefersApart: g.Follow.PrefersApart,
+		RollsOut:     g.Lane == LaneNormal && c.servesElsewhere(g.revision),
+	}
+}
+
 // targets describes the nodes of a snapshot to package placement, for the pods of one group.
 type targets struct {
 	snapshot *snapshot
