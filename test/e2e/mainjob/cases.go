@@ -78,7 +78,6 @@ func queueCases() []stage.Case {
 		stage.NewCase("told-once", stage.Options{Window: 3 * time.Minute}, toldOnce),
 		{Name: "follow-the-image", Run: followTheImage},
 		stage.NewCase("scaled-down", stage.Options{Limit: 2, Window: anHour}, scaledDown),
-		stage.NewCase("foreign-private-image", onePrivatePull(), foreignPrivateImage),
 	}
 }
 
@@ -98,6 +97,7 @@ func rolloutCases() []stage.Case {
 		stage.NewCase(stage.Mirrored, stage.Options{Window: anHour}, mirror),
 		stage.NewCase(stage.MirroredDeclared, stage.Options{Fixed: true, Limit: 1, Window: anHour}, mirrorDeclared),
 		stage.NewCase("shadow", withoutRefill(v1alpha1.Shadow), shadowed).Nightly(),
+		stage.NewCase("foreign-private-image", onePrivatePull(), foreignPrivateImage),
 		stage.NewCase("never-gated", spent(), neverGated),
 	}
 }

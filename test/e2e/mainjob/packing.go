@@ -83,7 +83,7 @@ func shrink(ctx context.Context, s *stage.Stage, edit func(*corev1.PodSpec)) (ma
 
 // onePrivatePull is a stage whose images need a login, and whose first pod spends the quota.
 func onePrivatePull() stage.Options {
-	return stage.Options{Limit: 1, Window: anHour, Login: true, Strict: true}
+	return stage.Options{Limit: 100, Taken: 99, Window: anHour, Login: true, Strict: true}
 }
 
 // foreignPrivateImage starts two pods with a private image that one node has, while the quota is spent. Pace sends the pod of the
