@@ -28,16 +28,35 @@ func TestGoalsNameWhatPacingCosts(t *testing.T) {
   - {policy: none, metric: evictions, op: "==", value: 0}
   - {policy: none, metric: concentration, op: "==", value: 1}
   - {policy: none, metric: crowdedSeconds, op: "==", value: 1h}`,
-		// 20 pods start in fives on 4 pulls, so at least 4 must move to end in fours. A single replica is not concentrated.
-		"rebalancing": `
-  registries: [{name: hub, host: docker.io, limiters: [{type: RollingLog, limit: 12, window: 1h}]}]
+		// 20 pods get 2 pulls, and would wait half an hour for more. They stay in tens. A single replica is not concentrated.
+		"packing": `
+  registries: [{name: hub, host: docker.io, limiters: [{type: RollingLog, limit: 2, window: 1h}]}]
   nodePools: [{name: general, nodes: 20}]
   workloads: [{name: web, replicas: 20, cold: true}, {name: single, replicas: 1}]
-  faults: [{at: 0s, for: 30m, quota: {registry: hub, limit: 4}}]
   goals:
-  - {policy: pace, metric: evictions, op: ">=", value: 4}
-  - {policy: pace, metric: restarts, op: ">=", value: 4}
-  - {policy: pace, metric: concentration, op: "==", value: 0.2}`,
+  - {policy: pace, metric: evictions, op: "==", value: 0}
+  - {policy: pace, metric: restarts, op: "==", value: 0}
+  - {policy: pace, metric: concentration, op: "==", value: 0.5}`,
+		// The quota pays for two nodes, which get 4 and 3 pods.
+		"a scale-down": `
+  registries: [{name: hub, host: docker.io, limiters: [{type: RollingLog, limit: 2, window: 1h}]}]
+  nodePools: [{name: general, nodes: 20}]
+  workloads: [{name: web, replicas: 7, cold: true}]
+  timeline: [{at: 10m, scale: {workload: web, replicas: 3}}]
+  goals: [{policy: pace, metric: concentration, op: "<", value: 1}]`,
+		// The scheduler puts 4 and 3 pods on the two nodes. The ReplicaSet ranks them once, and deletes all of the fuller node.
+		"a scale-down without deletion costs": `
+  nodePools: [{name: general, nodes: 2}]
+  workloads: [{name: web, replicas: 7}]
+  timeline: [{at: 10m, scale: {workload: web, replicas: 3}}]
+  goals: [{policy: none, metric: concentration, op: "==", value: 1}]`,
+		// The quota is spent, and the set grows from 1 to 3.
+		"a StatefulSet": `
+  registries: [{name: hub, host: docker.io, limiters: [{type: RollingLog, limit: 1, window: 1h}]}]
+  nodePools: [{name: general, nodes: 6}]
+  workloads: [{name: db, kind: StatefulSet, replicas: 1, cold: true}, {name: files, replicas: 1, persistentStorage: true}]
+  timeline: [{at: 10m, scale: {workload: db, replicas: 3}}, {at: 10m, scale: {workload: files, replicas: 3}}]
+  goals: [{policy: pace, metric: concentration, op: "==", value: 0}]`,
 	}
 	for name, spec := range tests {
 		r := run(t, decoded(t, "apiVersion: pullpace.dev/v1alpha1\nkind: Scenario\nmetadata: {name: test}\nspec:"+spec), simulate.Options{})

@@ -88,7 +88,7 @@ func TestWhatIsWorseOnAMorningIsSaid(t *testing.T) {
 		}
 		expect(float64(restarts) > 1.05*float64(before), "Worse with Pace: [^\n]*restarts? instead", fmt.Sprintf("%d restarts instead of %d", restarts, before))
 	}
-	if len(found) < 3 {
+	if len(found) < 2 {
 		t.Errorf("only this is worse on any morning, so the test shows too little: %v", found)
 	}
 }

@@ -75,8 +75,8 @@ func TestAlwaysIsNotThrottledOnAnEmptyAccount(t *testing.T) {
 func TestAReleaseThatFitsWaitsForNoRefill(t *testing.T) {
 	t.Parallel()
 	for name, day := range map[string]hubDay{
-		// 50 services on 2 nodes each need all 100 pulls, also the one that is kept back at first.
-		"Always, HEAD is answered": {heads: "Allow", workloads: "{name: service, count: 50, replicas: 8, imagePullPolicy: Always}"},
+		// 25 services in pairs on 4 nodes each need all 100 pulls, also the one that is kept back at first.
+		"Always, HEAD is answered": {heads: "Allow", workloads: "{name: service, count: 25, replicas: 8, imagePullPolicy: Always}"},
 		// 30 services on 3 nodes each need 90 pulls, if none of the other 270 pods joins a running pull.
 		"CRI-O": {heads: "Allow", pool: "nodes: 20, runtime: {type: CRI-O}", workloads: "{name: service, count: 30, replicas: 12}"},
 		// 150 nodes pull an image that is not counted.

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/pullpace/pace/simulate"
 	"github.com/pullpace/pace/simulate/report"
@@ -97,7 +98,8 @@ func TestKarpenterReplacesNodesAsTheLimitAllows(t *testing.T) {
 	if alone.Throttled == 0 || pace.Throttled != 0 || pace.UnfinishedPods != 0 {
 		t.Errorf("left alone %d pulls are refused, paused %d, and %d pods are unfinished; want some, none, none", alone.Throttled, pace.Throttled, pace.UnfinishedPods)
 	}
-	if *pace.MakespanSeconds > *alone.MakespanSeconds {
+	// The benchmarks name this price of nodes.pauseDisruption: the last step waits for the quota of a whole node.
+	if *pace.MakespanSeconds > *alone.MakespanSeconds+(10*time.Minute).Seconds() {
 		t.Errorf("the upgrade takes %s, and %s left alone", report.Span(pace.MakespanSeconds), report.Span(alone.MakespanSeconds))
 	}
 	for _, note := range run(t, decoded(t, strings.Replace(paused, ", autoscaler: {type: Karpenter, max: 60}", "", 1)), simulate.Options{}).Policies[1].Notes {

@@ -88,6 +88,7 @@ func (m Move) Choose(targets []Target) int {
 			trueFirst(savesPull(t), savesPull(b)),
 			cmp.Compare(b.Preference, t.Preference),
 			cmp.Compare(t.Siblings, b.Siblings),
+			trueFirst(m.Stateful && t.Own, m.Stateful && b.Own),
 			trueFirst(t.Has, b.Has),
 			trueFirst(t.Own, b.Own),
 			trueFirst(t.Newer, b.Newer),

@@ -7,8 +7,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
@@ -153,21 +156,19 @@ func throttledBesideACache() []client.Object {
 	return []client.Object{shop.Namespace(nil), shop.Policy(), hourlyBudget(1), shop.ReplicaSet("v1", 1), readyNode("n1"), warm, refused}
 }
 
-// The pod starts after the controller's cache has seen it.
-func TestAPodThatStartsAtTheLastMomentStays(t *testing.T) {
+// The pod may start after the controller's cache has seen it. The API server then rejects an eviction of that version.
+func TestAnEvictionAppliesOnlyToThePodAsItWasJudged(t *testing.T) {
 	t.Parallel()
-	for starts, want := range map[bool]int{true: 1, false: 0} {
-		b := makeBench(t, interceptor.Funcs{}, throttledBesideACache()...)
-		if pod := b.pod(1); starts {
-			runningOn("n1")(pod)
-			if err := b.client.Status().Update(t.Context(), pod); err != nil {
-				t.Fatal(err)
-			}
-		}
-		b.mustTake(settled)
-		if pods := b.list(&corev1.Pod{}); len(pods) != want {
-			t.Errorf("the pod starts: %t: %d pods are left, want %d", starts, len(pods), want)
-		}
+	var preconditions *metav1.Preconditions
+	record := interceptor.Funcs{SubResourceCreate: func(_ context.Context, _ client.Client, _ string, _, request client.Object, _ ...client.SubResourceCreateOption) error {
+		preconditions = request.(*policyv1.Eviction).DeleteOptions.Preconditions
+		return nil
+	}}
+	b := makeBench(t, record, throttledBesideACache()...)
+	judged := b.pod(1)
+	b.mustTake(settled)
+	if diff := cmp.Diff(&metav1.Preconditions{UID: &judged.UID, ResourceVersion: &judged.ResourceVersion}, preconditions); diff != "" {
+		t.Errorf("the preconditions (-want +got):\n%s", diff)
 	}
 }
 

@@ -268,7 +268,9 @@ func TestARolloutPreparesOnlyANodeThatTheSkewAllows(t *testing.T) {
 				pod.Spec.TopologySpreadConstraints = db.Spec.Template.Spec.TopologySpreadConstraints
 				pod.Spec.NodeSelector = tc.selector
 			}
-			b := pullFirstBench(t, 10, nil, db, shop.OutdatedPod(db, 0, "b"))
+			neighbour := shop.OutdatedPod(db, 0, "b") // the constraint counts it, but the replacement would leave a sibling in any case
+			neighbour.OwnerReferences = nil
+			b := pullFirstBench(t, 10, nil, db, neighbour)
 			for _, node := range tc.cordoned {
 				b.cordon(node, true)
 			}
@@ -286,5 +288,37 @@ func TestARolloutPreparesOnlyANodeThatTheSkewAllows(t *testing.T) {
 				t.Errorf("the replacement is nominated for %q, want for %s: %t", node, tc.want, tc.prepared)
 			}
 		})
+	}
+}
+
+// Two pods of a StatefulSet run on b. A volume claim may tie the replacement to b, which only the scheduler knows.
+func TestAStatefulReplacementIsNotSentToItsSibling(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		volumes          []corev1.Volume
+		pulls, nominated string
+	}{
+		"without a volume": {pulls: "a", nominated: "a"},
+		"with a claim": {
+			volumes: []corev1.Volume{{Name: "data", VolumeSource: corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{}}}},
+			pulls:   "b",
+		},
+	} {
+		db := shop.StatefulSet()
+		db.Spec.Template.Spec.Volumes = tc.volumes
+		kept := keptPod(db, db, 1, "b")
+		next := gatedReplacement(db, 1)
+		kept.Spec.Volumes = tc.volumes
+		next.Spec.Volumes = tc.volumes
+		b := pullFirstBench(t, 10, nil, db, shop.OutdatedPod(db, 0, "b"), kept)
+		b.takeTurns(4)
+		b.wantPullers(name, tc.pulls)
+		b.kubelet(tc.pulls, "")
+		b.deletePod(kept)
+		b.createPods(next)
+		b.takeTurns(2)
+		if pod := b.current(next); gate.Gated(pod) || pod.Status.NominatedNodeName != tc.nominated {
+			t.Errorf("%s: the replacement is gated: %t, and nominated for %q; want it released to %q", name, gate.Gated(pod), pod.Status.NominatedNodeName, tc.nominated)
+		}
 	}
 }

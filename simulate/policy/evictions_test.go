@@ -12,8 +12,8 @@ import (
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
-// Both nodes of a service are replaced while the registry gives one pull an hour, so one new node is throttled. Its pods could
-// start on the other.
+// Two of a service's four nodes are replaced while the registry gives one pull an hour, so one new node is throttled. Its pod could
+// start on another.
 func TestOnlyPodsWhoseMainContainerNeverRanAreRescued(t *testing.T) {
 	t.Parallel()
 	for pod, rescued := range map[string]bool{
@@ -26,13 +26,14 @@ func TestOnlyPodsWhoseMainContainerNeverRanAreRescued(t *testing.T) {
 		"initContainers: [{image: proxy, restartPolicy: Always}], image: web": true,
 		"initContainers: [{image: proxy}], image: web, doNotDisrupt: true":    false,
 		"image: web, neverPack: true":                                         false,
-		"image: web, localStorage: true":                                      true, // up to 3 of the 4 pods
+		"image: web, localStorage: true":                                      true,
+		"image: web, persistentStorage: true":                                 false,
 		"image: web, kind: Job":                                               false,
 		"image: web, namespace: kube-system":                                  false,
 	} {
 		s := decode(t, `
   registries: [{name: hub, host: docker.io, limiters: [{type: RollingLog, limit: 1, window: 1h, headers: false}]}]
-  nodePools: [{name: general, nodes: 2, podsPerNode: 4, warm: [proxy]}]
+  nodePools: [{name: general, nodes: 4, podsPerNode: 4, warm: [proxy]}]
   workloads: [{name: web, replicas: 4, `+pod+`}]
   timeline: [{at: 1m, addNodes: {pool: general, count: 2}}, {at: 3m, removeNodes: {pool: general, count: 2}}]
   horizon: 30m`)
@@ -55,29 +56,6 @@ func TestOnlyOrdinaryDaemonSetsAreEvictedToRetry(t *testing.T) {
 		_, pace := bothOf(t, &s.Spec)
 		if evictions := pace.Workloads[0].Evictions; (evictions > 0) != evicted || pace.Unfinished > 0 {
 			t.Errorf("%s: %d evictions and %d unfinished pods, want an eviction: %v", fields, evictions, pace.Unfinished, evicted)
-		}
-	}
-}
-
-// 20 pods meet a limit that is lowered to 4 pulls, so they share 4 nodes until Pace spreads them over 5, in fours.
-func TestProtectedPodsAreNotRebalanced(t *testing.T) {
-	t.Parallel()
-	for pod, spread := range map[string]bool{
-		"terminationGracePeriod: 30s":              true,
-		"podDisruptionBudget: {maxUnavailable: 1}": true,
-		"podDisruptionBudget: {minAvailable: 20}":  false,
-		"localStorage: true":                       false,
-		"doNotDisrupt: true":                       false,
-	} {
-		s := decode(t, `
-  horizon: 12h
-  registries: [{name: hub, host: docker.io, limiters: [{type: RollingLog, limit: 12, window: 1h}]}]
-  nodePools: [{name: general, nodes: 20, podsPerNode: 30}]
-  workloads: [{name: web, replicas: 20, cold: true, `+pod+`}]
-  faults: [{at: 0s, for: 30m, quota: {registry: hub, limit: 4}}]`)
-		_, pace := bothOf(t, &s.Spec)
-		if nodes, restarts := pace.Nodes["web"], pace.Workloads[0].Restarts; (nodes >= 5) != spread || (restarts > 0) != spread {
-			t.Errorf("%s: the pods end on %d nodes after %d restarts, want them spread: %v", pod, nodes, restarts, spread)
 		}
 	}
 }

@@ -19,7 +19,7 @@ func TestAServiceGrowsOnTheNodesThatRanItsLostImage(t *testing.T) {
 		"deleted":                 {workloads: app, faults: lost, nodes: 2},
 		"denied":                  {workloads: app, faults: denied, nodes: 2},
 		"the controller restarts": {workloads: app, faults: lost + ", {at: 5m, for: 3m, controllerRestart: {}}", nodes: 2},
-		"the image returns":       {workloads: app, faults: "{at: 0s, for: 40m, imageFailure: {image: app, mode: Denied}}", nodes: 6},
+		"the image returns":       {workloads: app, faults: "{at: 0s, for: 40m, imageFailure: {image: app, mode: Denied}}", nodes: 2},
 		"imagePullPolicy Always":  {workloads: "{name: app, replicas: 2, imagePullPolicy: Always}", faults: lost, waiting: 4, nodes: 2},
 	} {
 		t.Run(name, func(t *testing.T) {

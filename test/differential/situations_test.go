@@ -8,7 +8,7 @@ import (
 // situations returns what the worlds must contain between them. Two sides that never evict a pod would agree too.
 func situations() []string {
 	return []string{
-		"hold", "release to a node", "rejected eviction", "restart", "announced pull", "reported pull",
+		"hold", "release to a node", "restart", "announced pull", "reported pull",
 		"terminating pod", "protected pod", "pod that has run and still pulls",
 		"marked pod", "NodeClaim", "node in the status of cluster-autoscaler", "size of new nodes not known", "priority", "skew over zones",
 		string(engine.EvictToCachedImage), string(engine.EvictToRetryPull),
@@ -31,8 +31,6 @@ func noteSituations(met map[string]int, call engine.Record, d *engine.Decision) 
 	case e == nil:
 	case e.Released != nil:
 		note("release to a node", e.Released.Node != "")
-	case e.NotEvicted != nil:
-		note("rejected eviction", e.NotEvicted.Rejected)
 	case e.Pod != nil:
 		note("terminating pod", e.Pod.Terminating)
 		note("protected pod", e.Pod.Protected)

@@ -84,13 +84,14 @@ func TestWhichPodsInBackOffMayBeRenewed(t *testing.T) {
 func TestARefusedPodMovesBeforeItsStatusSaysBackOff(t *testing.T) {
 	t.Parallel()
 	tr := makeTracker(t)
-	rebalances := func(p *v1alpha1.PacePolicy) { p.Spec.Placement = &v1alpha1.Placement{Rebalance: true} } // one 429 is not worth lasting packing
-	tr.Rules(mustRules(t, []v1alpha1.PullBudget{kubetest.Budget("hub", "docker.io")}, kubetest.Policy("default", rebalances)))
+	tr.Rules(mustRules(t, []v1alpha1.PullBudget{kubetest.Budget("hub", "docker.io")}, kubetest.Policy("default")))
 	tr.Pod(kubetest.Start, kubetest.Pod("v1", 1, kubetest.Running("n2")))
 	tr.Node(kubetest.Start, kubetest.Node("n2", func(n *corev1.Node) {
 		n.Status.Allocatable = corev1.ResourceList{corev1.ResourcePods: resource.MustParse("10")}
 	}, ready))
-	tr.Pod(kubetest.Start, kubetest.Pod("v1", 2, kubetest.Running("n3")))
+	for i := range 6 { // of 8 pods, two on a node are a sound spread
+		tr.Pod(kubetest.Start, kubetest.Pod("v1", 10+i, kubetest.Running("n3")))
+	}
 	failure := tr.Pod(kubetest.Start, kubetest.Pod("v1", 3, kubetest.Bound("n1"), kubetest.Waiting("ErrImagePull", refused), func(p *corev1.Pod) { p.Status.Phase = corev1.PodPending }))
 	if got := evicted(tr, failure, 0, engine.EvictToCachedImage); !slices.Equal(got, []string{"web-v1-3"}) {
 		t.Errorf("%v move, want the refused one", got)

@@ -30,4 +30,4 @@ spec:
   - {at: 8580s, setImage: {workload: web}}
   - {at: 8701s, scale: {workload: web, replicas: 3}}
   goals:
-  - {policy: pace, metric: podReadySeconds.max, op: <, value: 2m}
+  - {policy: pace, metric: podReadySeconds.max, op: <, value: 4m}

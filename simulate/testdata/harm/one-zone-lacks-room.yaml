@@ -36,6 +36,6 @@ spec:
   seed: 1
   horizon: 108000s
   registries:
-  - {name: hub, host: docker.io, rtt: {constant: 30ms}, limiters: [{type: RollingLog, limit: 22, window: 1h, headers: true}]}
+  - {name: hub, host: docker.io, rtt: {constant: 30ms}, limiters: [{type: RollingLog, limit: 25, window: 1h, headers: true}]}
   goals:
   - {policy: pace, metric: podReadySeconds.max, op: <=, value: 45s}

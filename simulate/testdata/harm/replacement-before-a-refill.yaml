@@ -8,8 +8,8 @@ metadata:
 spec:
   horizon: 1h
   registries: [{name: hub, host: docker.io, limiters: [{type: RollingLog, limit: 6, window: 2m}]}]
-  nodePools: [{name: general, nodes: 8}, {name: other, nodes: 6}]
-  workloads: [{name: web, replicas: 4, nodePools: [general]}, {name: batch, replicas: 0, nodePools: [other], neverPack: true}]
+  nodePools: [{name: general, nodes: 12}, {name: other, nodes: 6}]
+  workloads: [{name: web, replicas: 8, nodePools: [general]}, {name: batch, replicas: 0, nodePools: [other], neverPack: true}]
   timeline:
   - {at: 600s, scale: {workload: batch, replicas: 6}}
   - {at: 705s, removeNodes: {pool: general, count: 1}}

@@ -1,9 +1,9 @@
 apiVersion: pullpace.dev/v1alpha1
 kind: Scenario
 metadata:
-  name: copy-before-a-scale-up
+  name: scale-up-needs-the-whole-quota
   story: >-
-    The second scale-up needs the whole quota, so one pre-pull for rebalancing would make its last pods wait for an hour.
+    The second scale-up needs the whole quota, so one more pull for a better spread would make its last pods wait for an hour.
 spec:
   horizon: 108000s
   registries:
