@@ -8,6 +8,7 @@ import (
 
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/simulate/scenario"
+	"github.com/pullpace/pace/simulate/trace"
 )
 
 // forEachFile checks each commit's files of one kind.
@@ -33,6 +34,22 @@ func TestScenariosOpen(t *testing.T) {
 	t.Parallel()
 	forEachFile(t, "scenarios", func(t *testing.T, text []byte) {
 		if _, err := scenario.Decode(text); err != nil {
+			t.Error(err)
+		}
+	})
+}
+
+func TestTracesOfPodsOpenWithTheirScenarios(t *testing.T) {
+	t.Parallel()
+	forEachFile(t, "runs", func(t *testing.T, text []byte) {
+		run, err := trace.Decode(text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if want := bytes.Count(text, []byte(`{"pod":`)); len(run.Pods) != want || want == 0 {
+			t.Errorf("%d of %d pods were read", len(run.Pods), want)
+		}
+		if _, err := scenario.Decode([]byte(run.Scenario)); err != nil {
 			t.Error(err)
 		}
 	})
