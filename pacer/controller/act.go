@@ -31,7 +31,7 @@ const patchesInFlight = 8
 
 // release carries out the releases of a decision and returns how many pods started. It writes the books before it releases
 // anything: after a crash in between, pods wait longer, and the limit is not overspent.
-func (t *Turn) release(ctx context.Context, d engine.Decision) (int, error) {
+func (t *turn) release(ctx context.Context, d engine.Decision) (int, error) {
 	excess := t.nodes.hold(ctx, d)
 	t.nodes.tidy(ctx, d)
 	starts := t.releaser.choose(d, excess)

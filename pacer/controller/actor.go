@@ -11,7 +11,7 @@ import (
 // actor carries out the decision of one turn in the cluster. It implements intake.Actor.
 type actor struct {
 	ctx  context.Context
-	turn *Turn
+	turn *turn
 
 	released  int               // how many pods started
 	evictions []engine.Eviction // booked, and not requested yet

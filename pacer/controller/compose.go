@@ -168,7 +168,7 @@ type turnConfig struct {
 }
 
 // newTurn returns a turn with all its parts. It knows nothing until it starts.
-func newTurn(c turnConfig) *Turn {
+func newTurn(c turnConfig) *turn {
 	feed, objects := newFeed(), newObjects()
 	objects.installation.KubeSystem = c.PullFirstKubeSystem
 	objects.installation.WithoutPacing = c.WithoutPacing
@@ -184,7 +184,7 @@ func newTurn(c turnConfig) *Turn {
 	nodes := &nodeHolds{clock: c.clock, writer: writer, writes: writes, engines: engines, announcer: announcer, metrics: c.metrics,
 		suspensions: suspensions, tidyAgainAt: map[types.UID]time.Time{}}
 	evictor := newEvictor(c.client, c.events, c.metrics, tracker, feed.wake)
-	return &Turn{
+	return &turn{
 		clock: c.clock, metrics: c.metrics, engines: engines,
 		standby: &standby{cache: c.cache, served: map[types.UID]*appsv1.ReplicaSet{}},
 		cache:   c.cache, feed: feed, objects: objects, rights: rights,

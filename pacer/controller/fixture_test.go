@@ -41,7 +41,7 @@ func foreignGate(p *corev1.Pod) {
 // bench runs a turn on a cluster in memory, with a clock that the test moves.
 type bench struct {
 	t        *testing.T
-	turn     *Turn
+	turn     *turn
 	client   client.WithWatch
 	clock    *clocktesting.FakeClock
 	events   *events.FakeRecorder

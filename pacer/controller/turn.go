@@ -1,7 +1,7 @@
 // Package controller takes turns: it watches the cluster, lets the engine decide, and carries the
 // decision out. [Run] starts it together with the rest of Pace.
 //
-// One replica leads and takes turns; see [Turn]. Every replica answers admission and ends holds that have
+// One replica leads and takes turns; see [turn]. Every replica answers admission and ends holds that have
 // expired. A replica may die at any moment, and the next one goes on from what is in the cluster: what
 // each account has left is in the status of PullBudgets, and releases are marks on pods.
 //
@@ -37,9 +37,9 @@ import (
 	"github.com/pullpace/pace/pacer/tape"
 )
 
-// Turn takes one turn after the other: it observes the cluster and the registries, lets the engine decide,
+// turn takes one turn after the other: it observes the cluster and the registries, lets the engine decide,
 // carries the decision out and reports it. One replica at a time runs it, in one goroutine.
-type Turn struct {
+type turn struct {
 	clock   clock.PassiveClock
 	metrics *metrics.Metrics
 	engines *engines
@@ -106,10 +106,10 @@ func (e *engines) observe(now time.Time, events ...engine.Event) {
 }
 
 // NeedLeaderElection returns true: one replica takes turns.
-func (t *Turn) NeedLeaderElection() bool { return true }
+func (t *turn) NeedLeaderElection() bool { return true }
 
 // Start takes turns until ctx ends. It implements manager.Runnable.
-func (t *Turn) Start(ctx context.Context) error {
+func (t *turn) Start(ctx context.Context) error {
 	synced, stop, err := watchKinds(ctx, t.cache, t.feed.see, permittedKinds(t.objects.installation.WithoutPacing)...)
 	if err != nil {
 		return err
@@ -148,7 +148,7 @@ func (t *Turn) Start(ctx context.Context) error {
 
 // wait returns when the next turn is due, or shortly after something changed: more changes often follow
 // within a moment. It does not wait while releases are left. It returns false if ctx ended.
-func (t *Turn) wait(ctx context.Context, next time.Time) bool {
+func (t *turn) wait(ctx context.Context, next time.Time) bool {
 	if t.behind {
 		return ctx.Err() == nil
 	}
@@ -167,7 +167,7 @@ func (t *Turn) wait(ctx context.Context, next time.Time) bool {
 
 // begin shows the engine what the last leader wrote into PullBudgets, and the whole cluster. The engine grants nothing
 // until it has a reading whose request was sent after this.
-func (t *Turn) begin(ctx context.Context) error {
+func (t *turn) begin(ctx context.Context) error {
 	// The last leader may have written a moment ago, and the cache may not know it yet.
 	live := t.releaser.writer.live
 	var budgets v1alpha1.PullBudgetList
@@ -202,7 +202,7 @@ func (t *Turn) begin(ctx context.Context) error {
 }
 
 // take takes one turn and returns when the next one is due.
-func (t *Turn) take(ctx context.Context) (time.Time, error) {
+func (t *turn) take(ctx context.Context) (time.Time, error) {
 	began := t.clock.Now()
 	defer func() { t.releaser.writes.TurnTook(t.clock.Since(began)) }()
 	now := began
@@ -253,7 +253,7 @@ func (t *Turn) take(ctx context.Context) (time.Time, error) {
 }
 
 // observe tells the engines everything that became known since the last turn.
-func (t *Turn) observe(ctx context.Context, now time.Time) {
+func (t *turn) observe(ctx context.Context, now time.Time) {
 	tracker := t.objects.tracker
 	changes := t.feed.take()
 	// A pull that has ended keeps its price, so what is known of its image must come first.
@@ -290,7 +290,7 @@ func (t *Turn) observe(ctx context.Context, now time.Time) {
 }
 
 // changedAbilities returns an event if the controller can do more or less than in the last turn.
-func (t *Turn) changedAbilities() []engine.Event {
+func (t *turn) changedAbilities() []engine.Event {
 	next := &engine.Abilities{Evict: t.rights.evictPods, Gate: t.mayGate == nil || t.mayGate(), SuspendedIn: t.suspensions.namespaces()}
 	if reflect.DeepEqual(next, t.abilities) {
 		return nil
@@ -300,7 +300,7 @@ func (t *Turn) changedAbilities() []engine.Event {
 }
 
 // observePulls passes events on to the engines, and counts and logs the failed pulls among them.
-func (t *Turn) observePulls(ctx context.Context, now time.Time, events []engine.Event) {
+func (t *turn) observePulls(ctx context.Context, now time.Time, events []engine.Event) {
 	logThrottled(ctx, t.objects.tracker, events)
 	for _, ev := range events {
 		if f := ev.Failed; f != nil {
@@ -311,7 +311,7 @@ func (t *Turn) observePulls(ctx context.Context, now time.Time, events []engine.
 }
 
 // forgetGone drops what is kept for PullBudgets and accounts that are gone. Tenants can make discovered ones come and go.
-func (t *Turn) forgetGone(changes []change, events []engine.Event) {
+func (t *turn) forgetGone(changes []change, events []engine.Event) {
 	for _, c := range changes {
 		if budget, ok := c.object.(*v1alpha1.PullBudget); ok && c.gone {
 			t.metrics.ForgetBudget(budget)
@@ -325,7 +325,7 @@ func (t *Turn) forgetGone(changes []change, events []engine.Event) {
 	}
 }
 
-func (t *Turn) recordOrders(now time.Time) {
+func (t *turn) recordOrders(now time.Time) {
 	for _, object := range t.feed.takeOrders() {
 		t.orders.Observe(now, object)
 	}
@@ -333,7 +333,7 @@ func (t *Turn) recordOrders(now time.Time) {
 
 // report tells everybody what the turn decided: people, steps of Argo Rollouts, Prometheus, and the next
 // leader, who reads the status of PullBudgets.
-func (t *Turn) report(ctx context.Context, now time.Time, d engine.Decision) error {
+func (t *turn) report(ctx context.Context, now time.Time, d engine.Decision) error {
 	tracker := t.objects.tracker
 	t.explainer.Explain(ctx, tracker, d)
 	t.explainer.ExplainReplacements(t.deletions.last.Waiting)
@@ -351,7 +351,7 @@ func (t *Turn) report(ctx context.Context, now time.Time, d engine.Decision) err
 }
 
 // summary returns what the turn knows, for those who write it down.
-func (t *Turn) summary(d engine.Decision) *status.Turn {
+func (t *turn) summary(d engine.Decision) *status.Turn {
 	return &status.Turn{
 		Decision: d, State: t.engines.acting.Export(), Tracker: t.objects.tracker,
 		Budgets: t.objects.budgets, Policies: t.objects.policies, Invalid: t.objects.rules.Invalid(), Rules: t.objects.rules,

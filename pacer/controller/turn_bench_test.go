@@ -54,7 +54,7 @@ const podsPerWaitingWorkload = 4
 
 // waitingCluster is a leader in a cluster of 50 nodes, in which many Deployments wait.
 type waitingCluster struct {
-	turn    *Turn
+	turn    *turn
 	clock   *clocktesting.FakeClock
 	metrics *prometheus.Registry
 }

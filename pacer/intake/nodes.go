@@ -12,16 +12,16 @@ import (
 func AheadOn(nodes, replicas, minNodes int) int { return max(nodes, min(replicas, minNodes), 1) }
 
 const (
-	// AheadAtOnce is how many pods that only bring images may pull or wait at a time. AheadLined is how many of them
+	// aheadAtOnce is how many pods that only bring images may pull or wait at a time. AheadLined is how many of them
 	// may wait: they count in the quota of their namespace, and would all start at once if Pace were gone.
-	AheadAtOnce = 50
+	aheadAtOnce = 50
 	AheadLined  = 10
 )
 
 // MoreAhead returns how many more such pods to make: lacking nodes lack images, waiting pods wait, and released ones
 // pull.
 func MoreAhead(lacking, waiting, released int) int {
-	return max(0, min(lacking, AheadLined-waiting, AheadAtOnce-waiting-released))
+	return max(0, min(lacking, AheadLined-waiting, aheadAtOnce-waiting-released))
 }
 
 // Purse is what an account has for nodes that replace others.

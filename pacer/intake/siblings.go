@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// SuccessorWithin is how long after the eviction of a pod its successor may be created.
-const SuccessorWithin = time.Minute
+// successorWithin is how long after the eviction of a pod its successor may be created.
+const successorWithin = time.Minute
 
 // Siblings is what admission knows of the other pods of each owner. O identifies an owner. The zero value is ready to use.
 type Siblings[O comparable] struct {
@@ -34,13 +34,13 @@ func (s *Siblings[O]) SeeRefusedDeletion(owner O, now time.Time) {
 	if s.refused == nil {
 		s.refused = map[O]time.Time{}
 	}
-	maps.DeleteFunc(s.refused, func(_ O, deletedAt time.Time) bool { return now.Sub(deletedAt) >= SuccessorWithin })
+	maps.DeleteFunc(s.refused, func(_ O, deletedAt time.Time) bool { return now.Sub(deletedAt) >= successorWithin })
 	s.refused[owner] = now
 }
 
 // NeedGate reports whether a new pod gets the gate however much quota remains, so that the controller can choose its node.
 func (s *Siblings[O]) NeedGate(now time.Time, owner O) bool {
-	if deletedAt, deleted := s.refused[owner]; deleted && now.Sub(deletedAt) < SuccessorWithin {
+	if deletedAt, deleted := s.refused[owner]; deleted && now.Sub(deletedAt) < successorWithin {
 		return true
 	}
 	return s.failing[owner] > 0

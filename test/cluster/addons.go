@@ -19,8 +19,8 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// ArgoNamespace is where the controller of Argo Rollouts looks for its settings.
-const ArgoNamespace = "argo-rollouts"
+// argoNamespace is where the controller of Argo Rollouts looks for its settings.
+const argoNamespace = "argo-rollouts"
 
 // StartArgo applies the CRDs of Argo Rollouts and starts its controller beside the control plane,
 // not in a pod.
@@ -35,14 +35,14 @@ func (c *Cluster) StartArgo(ctx context.Context) error {
 	if err := c.applyCRDs(ctx, crdSource{"argo", "github.com/argoproj/argo-rollouts", "manifests/crds/*-crd.yaml"}); err != nil {
 		return err
 	}
-	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: ArgoNamespace}}
+	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: argoNamespace}}
 	if _, err := c.client.CoreV1().Namespaces().Create(ctx, namespace, metav1.CreateOptions{}); err != nil && !apierrors.IsAlreadyExists(err) {
-		return fmt.Errorf("making namespace %q: %w", ArgoNamespace, err)
+		return fmt.Errorf("making namespace %q: %w", argoNamespace, err)
 	}
 	return c.fail(c.launchOther(ctx, "argo-rollouts", []string{
 		filepath.Join(built, "rollouts-controller"), "--kubeconfig=" + c.kubeconfig, "--leader-elect=false",
 		"--metricsPort=18090", "--healthzPort=18091", "--qps=200", "--burst=300",
-	}, "POD_NAMESPACE="+ArgoNamespace))
+	}, "POD_NAMESPACE="+argoNamespace))
 }
 
 // This label marks nodes without a kubelet. Karpenter's KWOK provider sets it on the nodes that it

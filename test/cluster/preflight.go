@@ -18,9 +18,9 @@ func tools() map[string]string {
 	return map[string]string{"runc": "runc", "ip": "iproute2", "nft": "nftables"}
 }
 
-// Missing returns why this machine cannot start a cluster, or nil. It changes nothing. Tools that
+// missing returns why this machine cannot start a cluster, or nil. It changes nothing. Tools that
 // Prepare can install do not count as missing.
-func Missing() error {
+func missing() error {
 	var errs []error
 	if os.Geteuid() != 0 {
 		errs = append(errs, errors.New("root is needed to make namespaces, mounts and links; run it as root"))
@@ -45,7 +45,7 @@ func Missing() error {
 
 // preflight checks the machine and installs missing Debian packages.
 func preflight(ctx context.Context, log io.Writer) error {
-	if err := Missing(); err != nil {
+	if err := missing(); err != nil {
 		return err
 	}
 	lacking := lackingPackages()
@@ -99,7 +99,7 @@ func Require(t Test) {
 	if os.Getenv("PACE_CLUSTER") != "1" {
 		t.Skipf("this test starts a real cluster; set PACE_CLUSTER=1 to run it")
 	}
-	if err := Missing(); err != nil {
+	if err := missing(); err != nil {
 		if os.Getenv("CI") == "true" {
 			t.Fatalf("%v", err)
 		}

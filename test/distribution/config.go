@@ -5,12 +5,12 @@ package distribution
 import "time"
 
 const (
-	// PerMinute and Burst are the arguments of nginx's limit_req while the registry throttles. It counts GET requests
+	// perMinute and burst are the arguments of nginx's limit_req while the registry throttles. It counts GET requests
 	// for manifests, so one for each pull.
-	PerMinute = 20
-	Burst     = 6
+	perMinute = 20
+	burst     = 6
 	// Refill is how long an exhausted rate limit needs without pulls until it allows a whole burst again.
-	Refill = (Burst + 1) * time.Minute / PerMinute
+	Refill = (burst + 1) * time.Minute / perMinute
 
 	// RequestsPerMinute and RequestBurst are the arguments of limit_req while the registry throttles all requests.
 	RequestsPerMinute = 12

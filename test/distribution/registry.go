@@ -185,7 +185,7 @@ func (r *Registry) writeConfig(name, text string) error {
 	var content strings.Builder
 	values := map[string]any{
 		"Dir": r.dir, "Address": r.address, "AccessLog": accessLog, "Upstream": r.options.Upstream,
-		"PerMinute": PerMinute, "Burst": Burst, "RequestsPerMinute": RequestsPerMinute, "RequestBurst": RequestBurst,
+		"PerMinute": perMinute, "Burst": burst, "RequestsPerMinute": RequestsPerMinute, "RequestBurst": RequestBurst,
 	}
 	if err := template.Must(template.New(name).Parse(text)).Execute(&content, values); err != nil {
 		return err

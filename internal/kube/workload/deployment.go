@@ -45,7 +45,7 @@ func (d deployment) IsAltered() bool                            { return IsAlter
 func (d deployment) HasTemplate(t *corev1.PodTemplateSpec) bool { return SameTemplate(d.object, t) }
 
 func (d deployment) Order() Order {
-	if !Surges(d.object) || LosesAllPods(d.object) {
+	if !Surges(d.object) || losesAllPods(d.object) {
 		return DeletesBefore
 	}
 	return CreatesFirst
@@ -150,7 +150,7 @@ func (d deployment) CountUnwantedPods(sets []*SetRevision) (pods int) {
 	effective := d.AsRolledOut(sets).(*appsv1.Deployment)
 	for _, r := range sets {
 		wanted := r.Wanted
-		if LosesAllPods(effective) && !effective.Spec.Paused { // with a surge, it scales them down only after it has created new pods
+		if losesAllPods(effective) && !effective.Spec.Paused { // with a surge, it scales them down only after it has created new pods
 			wanted = 0
 		}
 		if r.Live > wanted && r.Template != nil && !SameTemplate(effective, r.Template) {
@@ -255,8 +255,8 @@ func Surges(d *appsv1.Deployment) bool {
 	return !Recreates(d) && (rolling == nil || !gate.IsZero(rolling.MaxSurge))
 }
 
-// LosesAllPods reports whether the maxUnavailable of a Deployment lets all its pods go at once, as 1 does for one replica.
-func LosesAllPods(d *appsv1.Deployment) bool {
+// losesAllPods reports whether the maxUnavailable of a Deployment lets all its pods go at once, as 1 does for one replica.
+func losesAllPods(d *appsv1.Deployment) bool {
 	if !DeletesFirst(d) {
 		return false
 	}

@@ -39,11 +39,11 @@ func Revision(o metav1.Object) int {
 	return n
 }
 
-// FirstRevision returns the lowest number that a ReplicaSet has had. Controllers also write the
+// firstRevision returns the lowest number that a ReplicaSet has had. Controllers also write the
 // current number into the history when they copy another annotation.
 //
 // Revision 5, history "2,5": it was revision 2 before. Revision 5, history "5": it is new.
-func FirstRevision(rs *appsv1.ReplicaSet) int {
+func firstRevision(rs *appsv1.ReplicaSet) int {
 	first := Revision(rs)
 	for text := range strings.SplitSeq(cmp.Or(rs.Annotations[HistoryAnnotation], rs.Annotations[rolloutHistory]), ",") {
 		if n, err := strconv.Atoi(text); err == nil {
@@ -71,7 +71,7 @@ func (r *SetState) Observe(rs *appsv1.ReplicaSet) {
 	r.Number = Revision(rs)
 	r.Created = rs.CreationTimestamp.Time
 	r.Template = &rs.Spec.Template
-	r.First = FirstRevision(rs)
+	r.First = firstRevision(rs)
 	r.Returned = r.First < r.Number
 	r.Wanted = int(ptr.Deref(rs.Spec.Replicas, 1))
 	r.Served = min(max(r.Served, int(rs.Status.ReadyReplicas)), r.Wanted)

@@ -145,7 +145,7 @@ func TestADecisionIsBriefUntilNodesServeAnImage(t *testing.T) {
 	if d := m.decide(); len(d.Releases) > 0 {
 		t.Fatalf("the others go at once: %+v", d.Releases)
 	}
-	m.now = m.now.Add(ServedAfter)
+	m.now = m.now.Add(servedAfter)
 	if _, brief := m.engine.Brief(m.now); brief {
 		t.Error("the decision is brief when the image is served")
 	}

@@ -131,7 +131,7 @@ func (t *turn) findSeeds(c *candidate) {
 func (t *turn) waitsForSeeds(c *candidate) (waits bool, retryAt time.Time) {
 	for _, image := range c.seedImages {
 		if since, arrived := t.cluster.nodes.firstSeen[image]; arrived {
-			retryAt = quota.Earlier(retryAt, since.Add(ServedAfter).Time())
+			retryAt = quota.Earlier(retryAt, since.Add(servedAfter).Time())
 			continue
 		}
 		first := t.firstPullsOf(image)

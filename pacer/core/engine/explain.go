@@ -338,7 +338,7 @@ func expectedStart(now time.Time, outlook *quota.Outlook, breaker *feedback.Brea
 	case reason == core.Paused, reason == core.RegistryBusy, reason == core.WaitingForNode:
 		return quota.Range{}
 	case reason == core.Seeding:
-		return quota.Range{From: now.Add(ServedAfter), To: now.Add(seedPatience)}
+		return quota.Range{From: now.Add(servedAfter), To: now.Add(seedPatience)}
 	case reason == core.WaitingForReading && outlook.TooOld:
 		return quota.Range{} // the next probe may find the whole quota free
 	}

@@ -228,7 +228,7 @@ func (m *machine) bindUnseen(id core.PodID, node core.NodeID) {
 	if name := string(node) + "/" + string(p.image); len(others) == 0 && !m.cached[name] {
 		p.sent = true
 		first, there := m.arrived[p.image]
-		if m.peers && there && !m.now.Before(first.Add(ServedAfter)) {
+		if m.peers && there && !m.now.Before(first.Add(servedAfter)) {
 			m.cached[name] = true
 		} else if m.remaining() > 0 {
 			m.charged = append(m.charged, m.now)

@@ -50,10 +50,10 @@ func TestOneNodePullsForAll(t *testing.T) {
 	for _, id := range seeds {
 		m.finish(id)
 	}
-	if d := m.decide(); len(d.Releases) > 0 || d.Wake.After(m.now.Add(ServedAfter)) {
+	if d := m.decide(); len(d.Releases) > 0 || d.Wake.After(m.now.Add(servedAfter)) {
 		t.Fatalf("%+v go before their image is served, or they are looked at again too late: %v", d.Releases, d.Wake)
 	}
-	m.advance(ServedAfter)
+	m.advance(servedAfter)
 	m.carryOut(m.decide())
 	followers := m.phase(PodUnbound, every)
 	if len(followers) != unprovenPulls {

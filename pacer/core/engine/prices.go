@@ -12,9 +12,9 @@ import (
 	"github.com/pullpace/pace/pacer/core/quota"
 )
 
-// ServedAfter is how long after an image came to its first node the other nodes find it there. Spegel announces it at
+// servedAfter is how long after an image came to its first node the other nodes find it there. Spegel announces it at
 // once, and waiting longer made no difference in tests.
-const ServedAfter = time.Second
+const servedAfter = time.Second
 
 // mirrorKeepsAfter is how long after the first pull begins a mirror has the manifests, which are what a registry
 // counts. A kubelet asks one or two seconds after its pod is bound.
@@ -110,7 +110,7 @@ func (p prices) othersServe(image core.Image, a *account) bool {
 // othersServeFrom returns when they begin to; [stamp.Never]: nothing has the image or pulls it.
 func (p prices) othersServeFrom(image core.Image, a *account) stamp.Time {
 	if since, arrived := p.cluster.nodes.firstSeen[image]; arrived {
-		return since.Add(ServedAfter)
+		return since.Add(servedAfter)
 	}
 	if a.Settings.Peers || !a.ledger.Shares() {
 		return stamp.Never

@@ -46,9 +46,9 @@ func New(ctx context.Context, log io.Writer) (*Builder, error) {
 	return &Builder{root: tree.Root, log: log}, nil
 }
 
-// Programs is the environment variable for a folder with programs of a cluster that this machine
+// programs is the environment variable for a folder with programs of a cluster that this machine
 // already has. Programs of the right version are used, and the others are built.
-const Programs = "PACE_CLUSTER_PROGRAMS"
+const programs = "PACE_CLUSTER_PROGRAMS"
 
 // Oldest is an environment variable. If it is 1, the cluster runs the oldest Kubernetes that Pace
 // is tested on, and Helm 3.
@@ -60,8 +60,8 @@ func (b *Builder) Components(ctx context.Context) (string, error) {
 	if os.Getenv(Oldest) == "1" {
 		set, fromConda = oldest(), CondaOldestKubernetes
 	}
-	given := os.Getenv(Programs)
-	if os.Getenv(Conda) == "1" && given == "" {
+	given := os.Getenv(programs)
+	if os.Getenv(conda) == "1" && given == "" {
 		return b.preferConda(ctx, set, fromConda)
 	}
 	return b.folder(ctx, set, given)

@@ -9,8 +9,8 @@ import (
 // These are the versions of k8s.io/kubernetes in modules/cluster/go.mod and modules/oldest/go.mod.
 // The components report them.
 const (
-	KubernetesVersion = "v1.37.3"
-	OldestKubernetes  = "v1.32.13"
+	kubernetesVersion = "v1.37.3"
+	oldestKubernetes  = "v1.32.13"
 )
 
 // component is a program: its main package and the nested module that pins it.
@@ -107,9 +107,9 @@ func flags(module string) []string {
 	case "helm", "kwok", "karpenter":
 		return append(fastFlags(), linker)
 	case "cluster":
-		return append(fastFlags(), linker+versionFlags(KubernetesVersion))
+		return append(fastFlags(), linker+versionFlags(kubernetesVersion))
 	case "oldest":
-		return append(unsharedFlags(), linker+versionFlags(OldestKubernetes))
+		return append(unsharedFlags(), linker+versionFlags(oldestKubernetes))
 	case "argo", "spegel":
 		return append(unsharedFlags(), linker)
 	}

@@ -31,7 +31,7 @@ func TestEveryComponentIsPinnedAsATool(t *testing.T) {
 
 func TestStampedVersionIsTheOneBuilt(t *testing.T) {
 	t.Parallel()
-	for module, version := range map[string]string{"cluster": KubernetesVersion, "oldest": OldestKubernetes} {
+	for module, version := range map[string]string{"cluster": kubernetesVersion, "oldest": oldestKubernetes} {
 		if !regexp.MustCompile(`k8s.io/kubernetes ` + regexp.QuoteMeta(version) + `\s`).MatchString(readModule(t, module)) {
 			t.Errorf("module %s does not require k8s.io/kubernetes %s", module, version)
 		}

@@ -15,11 +15,11 @@ import (
 	"time"
 )
 
-// Conda is an environment variable. If it is 1 and the cluster's programs are not built yet,
+// conda is an environment variable. If it is 1 and the cluster's programs are not built yet,
 // micromamba downloads those that conda-forge has. Their Kubernetes is not the newest.
-const Conda = "PACE_CLUSTER_CONDA"
+const conda = "PACE_CLUSTER_CONDA"
 
-// These are the versions of Kubernetes that conda-forge has in place of KubernetesVersion and OldestKubernetes.
+// These are the versions of Kubernetes that conda-forge has in place of kubernetesVersion and oldestKubernetes.
 const (
 	CondaKubernetes       = "v1.34.3"
 	CondaOldestKubernetes = "v1.32.3"

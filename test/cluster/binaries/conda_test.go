@@ -46,7 +46,7 @@ func fakeMachine(t *testing.T, micromamba string) (*Builder, *bytes.Buffer) {
 			t.Fatal(err)
 		}
 	}
-	for name, value := range map[string]string{"PATH": bin, "XDG_CACHE_HOME": t.TempDir(), Conda: "1", Oldest: "", Programs: ""} {
+	for name, value := range map[string]string{"PATH": bin, "XDG_CACHE_HOME": t.TempDir(), conda: "1", Oldest: "", programs: ""} {
 		t.Setenv(name, value)
 	}
 	log := new(bytes.Buffer)
@@ -79,11 +79,11 @@ func TestOnlyWhatCondaForgeLacksIsBuilt(t *testing.T) {
 	if got := builtPrograms(t, b); !slices.Equal(got, want) {
 		t.Errorf("built %v, want %v", got, want)
 	}
-	t.Setenv(Conda, "")
+	t.Setenv(conda, "")
 	if got := builtPrograms(t, b); len(got) != len(components()) {
 		t.Errorf("tests get programs of conda-forge after a demo: only %v are built", got)
 	}
-	t.Setenv(Conda, "1")
+	t.Setenv(conda, "1")
 	if got := builtPrograms(t, b); len(got) != len(components()) {
 		t.Errorf("the demo does not prefer the newest Kubernetes once it is built: only %v are built", got)
 	}
@@ -109,11 +109,11 @@ func TestEverythingIsBuiltIfCondaForgeCannotBeUsed(t *testing.T) {
 
 func TestCondaForgeHasASupportedKubernetes(t *testing.T) {
 	t.Parallel()
-	if minor(CondaKubernetes) < minor(OldestKubernetes) || minor(CondaKubernetes) > minor(KubernetesVersion) {
-		t.Errorf("%s is not between %s and %s", CondaKubernetes, OldestKubernetes, KubernetesVersion)
+	if minor(CondaKubernetes) < minor(oldestKubernetes) || minor(CondaKubernetes) > minor(kubernetesVersion) {
+		t.Errorf("%s is not between %s and %s", CondaKubernetes, oldestKubernetes, kubernetesVersion)
 	}
-	if minor(CondaOldestKubernetes) != minor(OldestKubernetes) {
-		t.Errorf("%s cannot stand in for %s", CondaOldestKubernetes, OldestKubernetes)
+	if minor(CondaOldestKubernetes) != minor(oldestKubernetes) {
+		t.Errorf("%s cannot stand in for %s", CondaOldestKubernetes, oldestKubernetes)
 	}
 	for _, version := range []string{CondaKubernetes, CondaOldestKubernetes} {
 		for _, p := range condaPackages("linux/amd64", version) {

@@ -20,7 +20,7 @@ import (
 // hashGiven writes to sum what identifies the programs in the given folder.
 func hashGiven(sum io.Writer, set []component, given string) error {
 	if info, err := os.Stat(given); err != nil || !info.IsDir() {
-		return fmt.Errorf("%s names no folder: %q", Programs, given)
+		return fmt.Errorf("%s names no folder: %q", programs, given)
 	}
 	for _, c := range set {
 		info, err := os.Stat(filepath.Join(given, c.name))
@@ -28,7 +28,7 @@ func hashGiven(sum io.Writer, set []component, given string) error {
 			continue
 		}
 		if err != nil {
-			return fmt.Errorf("looking at a program of %s: %w", Programs, err)
+			return fmt.Errorf("looking at a program of %s: %w", programs, err)
 		}
 		fmt.Fprintln(sum, c.name, info.Size(), info.ModTime().UnixNano())
 	}

@@ -15,7 +15,7 @@ func TestGivenProgramsOfTheWantedVersionAreUsed(t *testing.T) {
 	t.Parallel()
 	given, dir := t.TempDir(), t.TempDir()
 	says := map[string]string{
-		"kubelet":        "Kubernetes " + minor(KubernetesVersion) + ".999",
+		"kubelet":        "Kubernetes " + minor(kubernetesVersion) + ".999",
 		"kube-apiserver": "Kubernetes v1.2.3",
 		"ptp":            "CNI ptp plugin version unknown\nCNI protocol versions supported: 1.1.0",
 	}

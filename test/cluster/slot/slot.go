@@ -66,7 +66,7 @@ func Claim() (*Slot, error) {
 func SweepAll() ([]int, error) {
 	var swept []int
 	for index := range Count {
-		found, err := Sweep(index)
+		found, err := sweep(index)
 		if err != nil {
 			return swept, err
 		}
@@ -77,9 +77,9 @@ func SweepAll() ([]int, error) {
 	return swept, nil
 }
 
-// Sweep clears the slot unless it has a living owner. It reports whether there was something to
+// sweep clears the slot unless it has a living owner. It reports whether there was something to
 // clear.
-func Sweep(index int) (bool, error) {
+func sweep(index int) (bool, error) {
 	if _, err := os.Stat(lockPath(index)); errors.Is(err, fs.ErrNotExist) {
 		return false, nil
 	}

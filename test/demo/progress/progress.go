@@ -9,9 +9,9 @@ import (
 	"time"
 )
 
-// Quiet is the longest time without output. It is longer than the 10 seconds between the messages
+// quiet is the longest time without output. It is longer than the 10 seconds between the messages
 // of other programs, so these are enough.
-const Quiet = 12 * time.Second
+const quiet = 12 * time.Second
 
 // Output passes on what is written and remembers when. It is safe for concurrent use.
 type Output struct {
@@ -39,7 +39,7 @@ func (o *Output) Say(format string, args ...any) { fmt.Fprintf(o, format+"\n", a
 func (o *Output) untilQuiet() time.Duration {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	return Quiet - time.Since(o.last)
+	return quiet - time.Since(o.last)
 }
 
 // While calls work. Meanwhile it writes the progress whenever there was no other output for a

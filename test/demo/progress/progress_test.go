@@ -37,10 +37,10 @@ func TestNothingIsAddedToWhatIsSaidAnyway(t *testing.T) {
 		o := New(&said)
 		err := o.While(func() string { return "silent" }, func() error {
 			for range 5 {
-				time.Sleep(Quiet - time.Second)
+				time.Sleep(quiet - time.Second)
 				o.Say("line")
 			}
-			time.Sleep(Quiet + time.Second)
+			time.Sleep(quiet + time.Second)
 			return nil
 		})
 		if want := "line\nline\nline\nline\nline\n  67 s: silent\n"; err != nil || said.String() != want {

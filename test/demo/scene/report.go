@@ -50,11 +50,11 @@ func (p Played) Faster() float64 {
 	return p.Alone.Took.Seconds() / p.Paced.Took.Seconds()
 }
 
-// Promised is the least value of Faster that Pace promises if pods without it meet the limit.
-const Promised = 3
+// promised is the least value of Faster that Pace promises if pods without it meet the limit.
+const promised = 3
 
-// LossMargin is how much later the pods of a lost node may be ready with Pace. Left alone every node has their image.
-const LossMargin = 15 * time.Second
+// lossMargin is how much later the pods of a lost node may be ready with Pace. Left alone every node has their image.
+const lossMargin = 15 * time.Second
 
 // Verdict returns an error if Pace did not keep its promises.
 func (p Played) Verdict() error {
@@ -62,11 +62,11 @@ func (p Played) Verdict() error {
 	if refused := p.Paced.Refused + p.Paced.Lost.Refused; refused > 0 {
 		errs = append(errs, fmt.Errorf("with Pace the registry throttled %d requests, want 0", refused))
 	}
-	if p.Alone.Refused > 0 && p.Faster() < Promised {
-		errs = append(errs, fmt.Errorf("with Pace all pods were ready %.1f times as fast, want %d at least", p.Faster(), Promised))
+	if p.Alone.Refused > 0 && p.Faster() < promised {
+		errs = append(errs, fmt.Errorf("with Pace all pods were ready %.1f times as fast, want %d at least", p.Faster(), promised))
 	}
-	if later := p.Paced.Lost.Took - p.Alone.Lost.Took; later > LossMargin {
-		errs = append(errs, fmt.Errorf("with Pace the pods of the lost node were ready %s later, want %s at most", later.Round(time.Second), LossMargin))
+	if later := p.Paced.Lost.Took - p.Alone.Lost.Took; later > lossMargin {
+		errs = append(errs, fmt.Errorf("with Pace the pods of the lost node were ready %s later, want %s at most", later.Round(time.Second), lossMargin))
 	}
 	if share := p.Paced.share(); share > max(0.5, p.Alone.share()) {
 		errs = append(errs, fmt.Errorf("with Pace one node had %s of a service, want half at most", percent(share)))

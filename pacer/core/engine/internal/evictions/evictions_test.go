@@ -42,7 +42,7 @@ func TestTheLimitCountsTheLastHour(t *testing.T) {
 		}
 		until := h.LimitedUntil(now, q, nil)
 		if until.IsZero() {
-			if within(Window) >= Limit(q.Pods) {
+			if within(Window) >= limit(q.Pods) {
 				t.Fatalf("a request at %v is allowed after %d in an hour", now, within(Window))
 			}
 			h.Note(now, q)
@@ -50,7 +50,7 @@ func TestTheLimitCountsTheLastHour(t *testing.T) {
 			continue
 		}
 		refused++
-		if within(Window+Period) < Limit(q.Pods) || !until.After(now) || !h.LimitedUntil(until, q, nil).IsZero() {
+		if within(Window+Period) < limit(q.Pods) || !until.After(now) || !h.LimitedUntil(until, q, nil).IsZero() {
 			t.Fatalf("a request at %v is refused until %v, after %d in an hour", now, until, within(Window+Period))
 		}
 	}
@@ -64,11 +64,11 @@ func TestARepeatedRequestCountsFromItsOwnTime(t *testing.T) {
 	t.Parallel()
 	h := History{}
 	q := Request{Workload: "web", Pods: 1}
-	for range Limit(q.Pods) {
+	for range limit(q.Pods) {
 		h.Note(start(), q)
 	}
 	again := start().Add(50 * time.Minute)
-	for range Limit(q.Pods) {
+	for range limit(q.Pods) {
 		h.Note(again, Request{Workload: "web", Pods: 1, Earlier: start()})
 	}
 	if until := h.LimitedUntil(start().Add(Window+Period), q, nil); !until.Equal(again.Add(Window)) {
@@ -79,7 +79,7 @@ func TestARepeatedRequestCountsFromItsOwnTime(t *testing.T) {
 func TestAFullHistoryAllowsNoFurtherWorkloadUntilRecordsExpire(t *testing.T) {
 	t.Parallel()
 	h := History{}
-	for i := range MaxWorkloads {
+	for i := range maxWorkloads {
 		h.Note(start(), Request{Workload: strconv.Itoa(i)})
 	}
 	for _, after := range []time.Duration{Window - time.Second, Window} {

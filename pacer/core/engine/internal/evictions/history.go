@@ -16,13 +16,13 @@ const (
 	Window = time.Hour
 	// Period is the resolution of the history. An eviction counts as if it came at the end of its period.
 	Period = 5 * time.Minute
-	// MaxWorkloads bounds the history, which has to fit into one object of the API server.
-	MaxWorkloads = 2000
+	// maxWorkloads bounds the history, which has to fit into one object of the API server.
+	maxWorkloads = 2000
 )
 
-// Limit returns how many evictions a workload with that many pods may have. That lets each pod retry its pull once, and move
+// limit returns how many evictions a workload with that many pods may have. That lets each pod retry its pull once, and move
 // to its image once. The smallest workloads get a few more, because a single successor that misses the webhook would use up theirs.
-func Limit(pods int) int { return max(2*pods, 6) }
+func limit(pods int) int { return max(2*pods, 6) }
 
 // Record is what is remembered of one workload.
 type Record struct {
@@ -129,7 +129,7 @@ func (h History) Note(now time.Time, q Request) {
 // were allowed and are not noted yet.
 func (h History) LimitedUntil(now time.Time, q Request, planned []string) time.Time {
 	r, known := h[q.Workload]
-	if !known && len(h)+len(planned) >= MaxWorkloads {
+	if !known && len(h)+len(planned) >= maxWorkloads {
 		return now.Truncate(Window).Add(Window) // an eviction that is not remembered would not be bounded
 	}
 	r = r.at(now)
@@ -138,7 +138,7 @@ func (h History) LimitedUntil(now time.Time, q Request, planned []string) time.T
 			r.Count++
 		}
 	}
-	if q.counts(r) && r.Count >= Limit(max(r.Pods, q.Pods)) {
+	if q.counts(r) && r.Count >= limit(max(r.Pods, q.Pods)) {
 		return r.nextExpiry()
 	}
 	return time.Time{}

@@ -35,9 +35,9 @@ const (
 	pullsASecond = 5
 )
 
-// JoinAfter is how long pods wait at most for the end of a pull that they would have to pay for too. The first pod may be
+// joinAfter is how long pods wait at most for the end of a pull that they would have to pay for too. The first pod may be
 // stuck, for example in an init container that waits for the others.
-const JoinAfter = 10 * time.Minute
+const joinAfter = 10 * time.Minute
 
 // askAfter is how long they wait at most if joining the pull costs only a few requests.
 const askAfter = 30 * time.Second
@@ -51,7 +51,7 @@ func (n *Node) OpensAt(now stamp.Time) stamp.Time {
 	case n.HasImages():
 		return stamp.None
 	case n.JoinCosts:
-		return min(n.PullingSince, now).Add(JoinAfter)
+		return min(n.PullingSince, now).Add(joinAfter)
 	case n.JoinAsks && now < min(n.PullingSince, now).Add(askAfter):
 		return min(n.PullingSince, now).Add(askAfter)
 	case n.Pods < pullsAtOnce:
