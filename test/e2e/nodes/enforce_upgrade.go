@@ -22,9 +22,18 @@ import (
 )
 
 // upgradedMidHold upgrades the installation while pods and nodes wait. They wait for a declared limit, so only Pace's own record
-// tells that the quota is spent. A second registry has a measured limit.
+// tells that the quota is spent. A second registry has a measured limit. The released commit has also packed a workload, made a spare
+// copy of its image, and extended the deadline of a held Job.
 func upgradedMidHold(ctx context.Context, s *stage.Stage, earlier ground.Earlier, r *suite.Report) error {
 	if err := installEarlier(ctx, s, earlier); err != nil {
+		return err
+	}
+	packed, err := newPackedWorkload(ctx, s)
+	if err != nil {
+		return err
+	}
+	job, err := newHeldJob(ctx, s)
+	if err != nil {
 		return err
 	}
 	silent, learned, err := learnLimit(ctx, s)
@@ -48,6 +57,9 @@ func upgradedMidHold(ctx context.Context, s *stage.Stage, earlier ground.Earlier
 	if err != nil {
 		return err
 	}
+	if err := errors.Join(packed.awaitSpareCopy(ctx), job.outlastDeadline(ctx)); err != nil {
+		return err
+	}
 
 	upgrade := s.Kubectl(ctx, "pace", "install", "--image", s.Ground.Image(), "--node-waves")
 	r.Note("install", upgrade.Took.Round(time.Second))
@@ -55,6 +67,9 @@ func upgradedMidHold(ctx context.Context, s *stage.Stage, earlier ground.Earlier
 		return err
 	}
 	if err := s.AwaitVersion(ctx, "dev"); err != nil {
+		return err
+	}
+	if err := errors.Join(packed.allowEvictions(ctx), packed.checkPolicyApplies(ctx)); err != nil {
 		return err
 	}
 
@@ -75,7 +90,7 @@ func upgradedMidHold(ctx context.Context, s *stage.Stage, earlier ground.Earlier
 	if err := errors.Join(f.CheckCharged(stage.Limit), checkStillLearned(ctx, silent, learned)); err != nil {
 		return err
 	}
-	return releaseAll(ctx, f, nodes, spent)
+	return errors.Join(releaseAll(ctx, f, nodes, spent), job.checkSucceeds(ctx), packed.checkLeftAlone(ctx))
 }
 
 // installEarlier installs a version with node holds.

@@ -9,10 +9,10 @@ import (
 	"slices"
 
 	"golang.org/x/sync/errgroup"
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
@@ -22,13 +22,13 @@ import (
 )
 
 // recordStates records objects in states that pass too quickly to coexist, and both kinds of traces. The released commit
-// rebalances one workload, and keeps the pods of another until their replacements' image is pushed.
+// rebalances one workload, and holds the deletions of another.
 func recordStates(ctx context.Context, s *stage.Stage, earlier ground.Earlier, _ *suite.Report) error {
 	if err := installEarlier(ctx, s, earlier, "--trace", "64Mi"); err != nil {
 		return err
 	}
 	var pods, prePulls, budgets []unstructured.Unstructured
-	var run, decisions ground.Result
+	var run ground.Result
 	group, running := errgroup.WithContext(ctx)
 	group.Go(func() (err error) {
 		pods, err = firstSeen(running, s, corev1.SchemeGroupVersion.WithKind("Pod"), "pullpace.dev/moving:",
@@ -40,11 +40,11 @@ func recordStates(ctx context.Context, s *stage.Stage, earlier ground.Earlier, _
 		return err
 	})
 	group.Go(func() (err error) {
-		budgets, err = firstSeen(running, s, v1alpha1.GroupVersion().WithKind("PullBudget"), "crowded:", "rebalancing:")
+		budgets, err = firstSeen(running, s, v1alpha1.GroupVersion().WithKind("PullBudget"), "fullest:", "rebalancing:")
 		return err
 	})
 	group.Go(func() error {
-		run = earlier.Run(running, s.Ground, "simulate", "record", "-n", s.Name+packedSuffix, "--for", "3m")
+		run = earlier.Run(running, s.Ground, "simulate", "record", "-n", s.Name+packedSuffix, "--for", "2m")
 		return run.Tells(0)
 	})
 	group.Go(func() error {
@@ -52,13 +52,13 @@ func recordStates(ctx context.Context, s *stage.Stage, earlier ground.Earlier, _
 		if err != nil {
 			return err
 		}
-		packed.Host.SetLimit(0, ampleLimit)
-		return rollOutBeforePush(running, s)
+		return errors.Join(restoreQuota(running, packed), rollOutTwice(running, s))
 	})
 	if err := group.Wait(); err != nil {
 		return err
 	}
-	if decisions = earlier.Run(ctx, s.Ground, "simulate", "record", "--decisions"); decisions.Code != 0 {
+	decisions := earlier.Run(ctx, s.Ground, "simulate", "record", "--decisions")
+	if decisions.Code != 0 {
 		return fmt.Errorf("recording the decisions: %s", decisions)
 	}
 	const files = "files/testdata/" + stage.ReleasedCommit
@@ -97,29 +97,33 @@ func firstSeen(ctx context.Context, s *stage.Stage, kind schema.GroupVersionKind
 	return nil, fmt.Errorf("no %s had %q", kind.Kind, texts)
 }
 
-// rollOutBeforePush takes the pods of a rollout that deletes first through every state of a held deletion.
-func rollOutBeforePush(ctx context.Context, s *stage.Stage) error {
+// rollOutTwice takes the pods of a StatefulSet through every state of a held deletion. The second image is missing.
+func rollOutTwice(ctx context.Context, s *stage.Stage) error {
 	const app = "queue"
 	kept, err := s.New(ctx, s.Name+"-kept", stage.Options{Limit: ampleLimit})
 	if err != nil {
 		return err
 	}
 	d := ground.Deployment(kept.Name, app, stage.Unmetered, machines)
-	d.Spec.Strategy.RollingUpdate.MaxSurge = new(intstr.FromInt32(0))
-	d.Spec.Strategy.RollingUpdate.MaxUnavailable = new(intstr.FromInt32(1))
-	d.Spec.MinReadySeconds = 10 // time for the second node to pull ahead
-	if err := errors.Join(kept.Create(ctx, d), kept.Await(ctx, app)); err != nil {
+	d.Spec.Template.Spec.TopologySpreadConstraints = nil
+	set := &appsv1.StatefulSet{ObjectMeta: d.ObjectMeta, Spec: appsv1.StatefulSetSpec{
+		Replicas: d.Spec.Replicas, Selector: d.Spec.Selector, Template: d.Spec.Template,
+		MinReadySeconds: 3, // time for the second node to pull ahead
+	}}
+	rolledOut := func() error { return kept.Kubectl(ctx, "rollout", "status", "sts/"+app, "-n", kept.Name).Tells(0) }
+	setImage := func(name string) error {
+		return kept.Kubectl(ctx, "set", "image", "sts/"+app, "app="+kept.Image(name), "-n", kept.Name).Tells(0)
+	}
+	if err := errors.Join(kept.Client.Create(ctx, set), rolledOut(), kept.Push(ctx, kept.Image(app))); err != nil {
 		return err
 	}
-	if err := kept.Kubectl(ctx, "set", "image", "deploy/"+app, "app="+kept.Image(app), "-n", kept.Name).Tells(0); err != nil {
+	if err := errors.Join(setImage(app), rolledOut(), setImage("missing")); err != nil {
 		return err
 	}
 	fails := func(p *corev1.Pod) bool {
 		mark, _ := gate.DeletionOf(p)
 		return mark.State == v1alpha1.DeletionFailing
 	}
-	if _, err := kept.AwaitPods(ctx, app, "the pre-pull to fail", func(pods []corev1.Pod) bool { return stage.Count(pods, fails) > 0 }); err != nil {
-		return err
-	}
-	return errors.Join(kept.Push(ctx, kept.Image(app)), kept.Await(ctx, app))
+	_, err = kept.AwaitPods(ctx, app, "the pre-pull to fail", func(pods []corev1.Pod) bool { return stage.Count(pods, fails) > 0 })
+	return err
 }

@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -41,46 +40,51 @@ func upgradedMidHold(ctx context.Context, s *stage.Stage, earlier ground.Earlier
 	if err != nil {
 		return err
 	}
-	after.Delete(newPermissions()...)
-	before.Delete(newPermissions()...)
+	before.Delete(removedByUpgrade()...)
 	if !after.Equal(before) {
 		return fmt.Errorf("the upgrade added %q, and removed %q", sets.List(after.Difference(before)), sets.List(before.Difference(after)))
 	}
 	return r.take(ctx, keptByPolicy, push(missingTag), ends)
 }
 
-// newPermissions returns the facts that an upgrade may add, and that docs/upgrade-pace.md announces. The failsafe cannot end every hold
-// without its two, and the daily check needs the templates of CronJobs.
-func newPermissions() []string {
+// removedByUpgrade returns the facts whose removal CHANGELOG.md announces.
+func removedByUpgrade() []string {
 	return []string{
-		factOf("failsafe", "deployments.apps [] [pacer-failsafe] [get]"),
-		factOf("failsafe", "pods/status [] [] [patch]"),
-		factOf("controller", "cronjobs.batch [] [] [list]"),
+		"pacer may create prepulls.pullpace.dev [] []",
+		"pacer may patch jobs.batch [] []",
+		"pacer-failsafe may list jobs.batch [] []",
+		"pacer-failsafe may watch jobs.batch [] []",
+		"pacer-failsafe may patch jobs.batch [] []",
+		`jobs.pullpace.dev {"matchExpressions":[{"key":"kubernetes.io/metadata.name","operator":"NotIn","values":["kube-system","pullpace-system"]}],` +
+			`"matchLabels":{"pullpace.dev/pace":"enabled"}}`,
 	}
 }
 
-// factOf returns a line of kubectl's output in a form that does not depend on the order of its verbs, which varies.
-func factOf(name, line string) string {
-	words := strings.Fields(strings.NewReplacer("[", " ", "]", " ").Replace(line))
-	return fmt.Sprint(name, slices.Sorted(slices.Values(words)))
+// permissionsOf returns a line for each verb that a service account of Pace may use on a resource.
+func (r *release) permissionsOf(ctx context.Context, account string) (permissions []string, err error) {
+	said := r.Kubectl(ctx, "auth", "can-i", "--list", "--no-headers", "-n", metav1.NamespaceSystem, "--as=system:serviceaccount:"+v1alpha1.Namespace+":"+account)
+	for line := range strings.Lines(said.Stdout) {
+		resource, verbs, _ := strings.CutLast(strings.Join(strings.Fields(line), " "), " [")
+		for verb := range strings.FieldsSeq(strings.TrimSuffix(verbs, "]")) {
+			permissions = append(permissions, account+" may "+verb+" "+resource)
+		}
+	}
+	return permissions, said.Tells(0)
 }
 
 // permissionsAndHolds returns a line for each permission of Pace, for the namespaces of each webhook, and for each kept pod.
 func (r *release) permissionsAndHolds(ctx context.Context) (sets.Set[string], error) {
-	facts := sets.New[string]()
-	const as = "--as=system:serviceaccount:" + v1alpha1.Namespace + ":"
-	for name, args := range map[string][]string{
-		"controller": {"auth", "can-i", "--list", "-n", metav1.NamespaceSystem, as + "pacer"},
-		"failsafe":   {"auth", "can-i", "--list", "-n", metav1.NamespaceSystem, as + "pacer-failsafe"},
-		"webhook":    {"get", "mutatingwebhookconfiguration", "pacer", "-o", `jsonpath={range .webhooks[*]}{.name} {.namespaceSelector}{"\n"}{end}`},
-	} {
-		said := r.Kubectl(ctx, args...)
-		if err := said.Tells(0); err != nil {
+	webhooks := r.Kubectl(ctx, "get", "mutatingwebhookconfiguration", "pacer", "-o", `jsonpath={range .webhooks[*]}{.name} {.namespaceSelector}{"\n"}{end}`)
+	if err := webhooks.Tells(0); err != nil {
+		return nil, err
+	}
+	facts := sets.New(strings.Split(webhooks.Stdout, "\n")...)
+	for _, account := range []string{"pacer", "pacer-failsafe"} {
+		permissions, err := r.permissionsOf(ctx, account)
+		if err != nil {
 			return nil, err
 		}
-		for line := range strings.Lines(said.Stdout) {
-			facts.Insert(factOf(name, line))
-		}
+		facts.Insert(permissions...)
 	}
 	pods, err := r.Pods(ctx, "")
 	for _, p := range pods {
