@@ -46,7 +46,7 @@ func TestPodsFromBeforeTheStartAreNoSeriesOfRollouts(t *testing.T) {
   nodePools: [{name: general, nodes: 40}]
   workloads: [{name: web, replicas: 20}, {name: api, replicas: 2}, {name: shop, replicas: 2}]
   timeline: [{at: `+at+`, setImage: {workload: web}}]
-  policies: [{name: pace, pace: {policy: {placement: {rebalance: false}}}}]
+  policies: [{name: pace, pace: {}}]
 `), simulate.Options{}).Policies[0]
 		if got := p.NodesPerWorkload["web"]; got != 20 {
 			t.Errorf("a rollout after %s ends on %d nodes, want 20", at, got)
@@ -72,7 +72,7 @@ func TestPaceKnowsSpreadRules(t *testing.T) {
   nodePools: [{name: general, nodes: 24, zones: [a, b, c]}]
   workloads: [{name: web, replicas: 12, `+rule+`}]
   timeline: [{at: 0s, setImage: {workload: web}}]
-  policies: [{name: pace, pace: {policy: {placement: {rebalance: false}}}}]
+  policies: [{name: pace, pace: {}}]
 `), simulate.Options{}).Policies[0]
 		if p.Throttled > 0 || p.UnfinishedPods > 0 {
 			t.Fatalf("%s: %d answers of 429 and %d unfinished pods, want none", rule, p.Throttled, p.UnfinishedPods)

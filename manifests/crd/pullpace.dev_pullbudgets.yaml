@@ -1354,8 +1354,8 @@ spec:
                         nodes than it would without Pace.
                       properties:
                         blockedUntil:
-                          description: BlockedUntil is when the obstacle ends, if
-                            that is known.
+                          description: BlockedUntil is ignored, and Pace does not
+                            set it.
                           format: date-time
                           type: string
                         fullest:
@@ -1369,21 +1369,20 @@ spec:
                           format: int32
                           type: integer
                         obstacle:
-                          description: Obstacle says why Pace does not evict the next
-                            pod, such as Rejected or NoImprovement.
+                          description: Obstacle is ignored, and Pace does not set
+                            it.
                           type: string
                         pods:
                           description: Pods is the number of running pods.
                           format: int32
                           type: integer
                         protected:
-                          description: |-
-                            Protected is true if Pace must not evict the pods, because they have a do-not-evict annotation
-                            or local storage.
+                          description: Protected is ignored, and Pace does not set
+                            it.
                           type: boolean
                         restsUntil:
-                          description: RestsUntil is the earliest time at which Pace
-                            rebalances this workload. Only earlier versions set it.
+                          description: RestsUntil is ignored, and Pace does not set
+                            it.
                           format: date-time
                           type: string
                         spread:
@@ -1392,8 +1391,8 @@ spec:
                           format: int32
                           type: integer
                         stays:
-                          description: Stays is true if Pace does not rebalance this
-                            workload.
+                          description: Stays is always true, because Pace restarts
+                            no running pod.
                           type: boolean
                         workload:
                           description: Workload identifies the workload as Kind/namespace/name.
@@ -1449,37 +1448,31 @@ spec:
                       format: int32
                       type: integer
                     rebalancing:
-                      description: Rebalancing records whether restarts have improved
-                        the workload's spread.
+                      description: Rebalancing is ignored, and Pace does not set it.
                       properties:
                         avoid:
-                          description: Avoid is the last node that a replacement failed
-                            to reach.
+                          description: Avoid is ignored.
                           type: string
                         failures:
-                          description: Failures is the number of consecutive restarts
-                            that did not improve the spread. Pace gives up at 2.
+                          description: Failures is ignored.
                           format: int32
                           type: integer
                         node:
-                          description: Node is the node that Pace chose for the replacement.
+                          description: Node is ignored.
                           type: string
                         pairs:
-                          description: Pairs is the number of pairs of pods that shared
-                            a node before the restart. A restart must lower it.
+                          description: Pairs is ignored.
                           format: int64
                           type: integer
                         pod:
-                          description: Pod is the evicted pod, until its replacement
-                            is available.
+                          description: Pod is ignored.
                           type: string
                         pods:
-                          description: Pods is the number of running pods before the
-                            restart.
+                          description: Pods is ignored.
                           format: int32
                           type: integer
                         revision:
-                          description: Revision is the pod template hash.
+                          description: Revision is ignored.
                           type: string
                       required:
                       - pairs

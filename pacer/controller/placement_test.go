@@ -134,7 +134,7 @@ func TestAPullThatEndsDuringASlowTurnGetsItsTruePrice(t *testing.T) {
 	}
 }
 
-func TestTheMarkOfAnUnpackedPodKeepsItFromBeingRebalanced(t *testing.T) {
+func TestTheReleaseMarkSaysWhetherAPlacedPodIsPacked(t *testing.T) {
 	t.Parallel()
 	for _, unpacked := range []bool{false, true} {
 		mark := releaseMark(engine.Decision{ID: "d", At: shop.Start}, engine.Release{Unpacked: unpacked}, 1)

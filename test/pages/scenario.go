@@ -39,8 +39,6 @@ To learn how to write a scenario, see [the guide](../simulate.md).
 - ` + "`policies[].pace.policy`" + ` is the spec of a PacePolicy, and ` + "`policies[].pace.budgets`" + ` maps registry names to PullBudget specs. These specs
   are validated [as in a cluster](api.md), except that a PullBudget's ` + "`registry`" + ` is optional.
 - As in a new installation, Pace taints new nodes only if a policy sets ` + "`nodes: {hold: true}`" + `.
-- If a policy omits ` + "`placement`" + `, Pace rebalances and makes no spare copies, as in a new installation. To turn rebalancing off,
-  set ` + "`placement: {}`" + `.
 - A default that comes from another program names its source. Defaults marked *assumed* were not measured, so set
   the values of your own nodes.
 - Goals can name [these metrics](result.md#metrics).

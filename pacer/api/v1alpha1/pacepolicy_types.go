@@ -259,7 +259,7 @@ type Placement struct {
 	// are short. Pace marks them as unschedulable, so that the autoscaler adds nodes, and then fills
 	// each new node with few images. With Never, Pace releases such pods at once.
 	NewNodes Follow `json:"newNodes,omitempty"`
-	// SpareCopies is ignored. A PrePull brings images to further nodes.
+	// SpareCopies is ignored. To pull images onto more nodes, create a PrePull.
 	SpareCopies bool `json:"spareCopies,omitempty"`
 	// Rebalance is ignored, because Pace restarts no running pod.
 	Rebalance bool `json:"rebalance,omitempty"`
@@ -403,8 +403,7 @@ type ShadowCounts struct {
 	// Paged is the number of pods that would have been held for 15 minutes, long enough to fire the
 	// common KubePodNotReady alert.
 	Paged int64 `json:"paged,omitempty"`
-	// Evicted is the number of pods that would have been evicted while they waited for a registry. Restarts to rebalance a
-	// workload are not counted.
+	// Evicted is the number of pods that would have been evicted while they waited for a registry.
 	Evicted int64 `json:"evicted,omitempty"`
 	// LongestSeconds is the longest time that a pod would have been held.
 	LongestSeconds int64 `json:"longestSeconds,omitempty"`

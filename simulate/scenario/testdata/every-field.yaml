@@ -81,7 +81,7 @@ spec:
   - {name: web, count: 2, cluster: my-cluster, image: my-image, imagePullPolicy: Always, podDisruptionBudget: {maxUnavailable: 1}}
   - {name: batch, cluster: my-cluster, images: [my-image]}
   - {name: db, cluster: my-cluster, kind: StatefulSet, image: my-image, podManagementPolicy: Parallel, pullFirst: Never, pullFirstReason: OnDelete}
-  - {name: report, cluster: my-cluster, kind: CronJob, image: my-image, schedule: "0 * * * *", concurrencyPolicy: Forbid, runs: {constant: 5s}}
+  - {name: report, cluster: my-cluster, kind: CronJob, image: my-image, schedule: "0 * * * *", concurrencyPolicy: Forbid, deadline: 10m, runs: {constant: 5s}}
   timeline:
   - {at: 1m, scale: {workload: my-api, replicas: 6}}
   - {at: 2m, prePull: {workload: my-api, container: app, image: my-image, nodes: 2, keep: true}}

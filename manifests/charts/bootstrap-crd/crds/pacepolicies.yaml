@@ -313,15 +313,16 @@ spec:
                 properties:
                   evictWithEmptyDir:
                     description: |-
-                      EvictWithEmptyDir lets Pace evict running pods that have emptyDir volumes, as Karpenter does.
-                      The data in these volumes is lost. Writable hostPath volumes, do-not-evict annotations and
-                      PodDisruptionBudgets still protect a pod.
+                      EvictWithEmptyDir lets Pace replace a pod that waits for a pull although its init containers or sidecars may have
+                      written to an emptyDir volume.
+                      The data in these volumes is lost. Writable hostPath volumes and do-not-evict annotations
+                      still protect a pod.
                     type: boolean
                   follow:
                     description: |-
                       Follow is Auto or Never. With Auto, the default, pods go to nodes that have their image or are
                       pulling it, if the wait that this saves is worth the loss of spread. The workload then needs fewer
-                      pulls, and runs on fewer nodes for a while. With Never, only the scheduler chooses the nodes.
+                      pulls, and runs on fewer nodes until its next rollout. With Never, only the scheduler chooses the nodes.
                     enum:
                     - Auto
                     - Never
@@ -344,17 +345,12 @@ spec:
                     - Never
                     type: string
                   rebalance:
-                    description: |-
-                      Rebalance spreads out workloads that Pace concentrated on a few nodes to save pulls. When there is spare quota, Pace
-                      pre-pulls their images onto more nodes and then evicts their pods one at a time. Each eviction restarts a running pod.
-                      Pace respects PodDisruptionBudgets, and never evicts a pod that has a do-not-evict annotation or local storage.
-                      Without Rebalance, Pace concentrates a workload only to avoid a wait of ten minutes or more.
+                    description: Rebalance is ignored, because Pace restarts no running
+                      pod.
                     type: boolean
                   spareCopies:
-                    description: |-
-                      SpareCopies pre-pulls the images of each workload onto additional nodes. If any one node is lost, its pods then fit on
-                      nodes that already have their images. Pace creates PrePull resources for the copies. They use only spare quota, at
-                      most a tenth of the rate limit, and stop when disks are full.
+                    description: SpareCopies is ignored. To pull images onto more
+                      nodes, create a PrePull.
                     type: boolean
                 type: object
               podSelector:
@@ -435,7 +431,7 @@ spec:
                   only:
                     description: |-
                       Only turns off everything but pulling first. No new pod or node waits for quota, no workload is
-                      edited, and nothing is packed or rebalanced. The fields deleteFirst, placement, nodes and
+                      edited, and nothing is packed. The fields deleteFirst, placement, nodes and
                       rollouts of the policy are then ignored, and pullFirst.rollouts defaults to Always.
                     type: boolean
                   operators:
@@ -650,9 +646,8 @@ spec:
                   when the mode changes.
                 properties:
                   evicted:
-                    description: |-
-                      Evicted is the number of pods that would have been evicted while they waited for a registry. Restarts to rebalance a
-                      workload are not counted.
+                    description: Evicted is the number of pods that would have been
+                      evicted while they waited for a registry.
                     format: int64
                     type: integer
                   heldForNothing:
@@ -721,9 +716,8 @@ spec:
                       description: ShadowHour has the counts of one hour.
                       properties:
                         evicted:
-                          description: |-
-                            Evicted is the number of pods that would have been evicted while they waited for a registry. Restarts to rebalance a
-                            workload are not counted.
+                          description: Evicted is the number of pods that would have
+                            been evicted while they waited for a registry.
                           format: int64
                           type: integer
                         heldForNothing:
