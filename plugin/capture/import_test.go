@@ -12,8 +12,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 	"testing/fstest"
+	"time"
 
 	"github.com/pullpace/pace/internal/input"
 	"github.com/pullpace/pace/plugin/internal/guess"
