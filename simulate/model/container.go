@@ -144,5 +144,10 @@ func (p *pod) works(w *parts) bool {
 	if step := int(p.step); initializing && step < len(containers) && containers[step].init && states[step].shownAsStarted() {
 		return true
 	}
-	return states[slices.IndexFunc(containers, func(c container) bool { return !c.init })].shownAsStarted()
+	return p.mainContainer(w).shownAsStarted()
+}
+
+// mainContainer returns the state of the first container after the init containers.
+func (p *pod) mainContainer(w *parts) containerState {
+	return p.states(w)[slices.IndexFunc(p.containers(w), func(c container) bool { return !c.init })]
 }

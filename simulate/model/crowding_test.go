@@ -52,3 +52,15 @@ func TestAnEvictedPodIsNoDemand(t *testing.T) {
 			o.Workloads[0].Restarts, len(o.ReadyAt), o.Unfinished, len(w.pods))
 	}
 }
+
+// The corpus relies on this count to see that Pace evicts no pod which has run.
+func TestTheEvictionOfARunningPodIsCounted(t *testing.T) {
+	t.Parallel()
+	w := newWorld(spec(func(s *scenario.Spec) { s.Workloads[0].Replicas, s.Workloads[0].Cold = 3, false }), 0, nil)
+	w.begin()
+	PodID(0).evict(w, true)
+	w.run()
+	if got := w.outcome().Workloads[0]; got.Evictions != 1 || got.EvictedAfterStart != 1 {
+		t.Errorf("%d evictions, %d of them after the start; want 1 and 1", got.Evictions, got.EvictedAfterStart)
+	}
+}

@@ -31,8 +31,13 @@ func (id PodID) evict(w *World, hadRun bool) {
 }
 
 func (p *pod) countEviction(w *World) {
-	if p.set != None {
-		w.sets[p.set].workload.evictions++
+	if p.set == None {
+		return
+	}
+	l := w.sets[p.set].workload
+	l.evictions++
+	if p.mainContainer(&w.parts).started {
+		l.evictedAfterStart++
 	}
 }
 

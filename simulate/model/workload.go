@@ -11,30 +11,32 @@ import (
 
 // workload has a set of pods for each list of images that it ever had.
 type workload struct {
-	id           WorkloadID
-	spec         *scenario.Workload
-	flags        podFlags
-	startup      kernel.Delay
-	volumeWait   kernel.Delay
-	evictions    int64
-	pools        []bool // by node pool: it may use that one
-	plane        *plane
-	surgeOnly    bool
-	sets         []*set
-	current      *set // the wanted one
-	last         *set // the one that a rollback returns to
-	replicas     int32
-	made         int32       // pods so far
-	changedAt    kernel.Time // by the timeline
-	dirty        bool
-	queued       bool // in plane.creating
-	queuedAt     kernel.Time
-	canary       *canary      // only for Argo Rollouts
-	daemon       *daemonSet   // only for DaemonSets
-	stateful     *statefulSet // only for StatefulSets
-	cron         *cronJob     // only for CronJobs
-	availability availability
-	kept         keptPods
+	id         WorkloadID
+	spec       *scenario.Workload
+	flags      podFlags
+	startup    kernel.Delay
+	volumeWait kernel.Delay
+	evictions  int64
+	// evictedAfterStart counts those of the evictions whose main container had started, even if no status showed that yet.
+	evictedAfterStart int64
+	pools             []bool // by node pool: it may use that one
+	plane             *plane
+	surgeOnly         bool
+	sets              []*set
+	current           *set // the wanted one
+	last              *set // the one that a rollback returns to
+	replicas          int32
+	made              int32       // pods so far
+	changedAt         kernel.Time // by the timeline
+	dirty             bool
+	queued            bool // in plane.creating
+	queuedAt          kernel.Time
+	canary            *canary      // only for Argo Rollouts
+	daemon            *daemonSet   // only for DaemonSets
+	stateful          *statefulSet // only for StatefulSets
+	cron              *cronJob     // only for CronJobs
+	availability      availability
+	kept              keptPods
 	spread
 	crowding
 }

@@ -207,17 +207,18 @@ func TestPodsAreRescuedFromAnOutageRightAfterAServedPull(t *testing.T) {
 	}
 }
 
-// Ten more pods join 20. Their pulls of 200 MB share 100 Mbit/s, so they all take 160 s. That they still progress must not make the registry look merely
-// busy. The stall shows after a minute, and the pods then start on the nodes that have the image, within half of the 160 s.
+// Sixteen more pods join 16. Their pulls of 125 MB share 100 Mbit/s, so they all take 160 s. That they still progress must not make
+// the registry look merely busy. The stall shows after a minute, and the pods then start on the nodes that have the image, within half
+// of the 160 s.
 func TestPodsAreRescuedFromPullsThatStallForUnderThreeMinutes(t *testing.T) {
 	t.Parallel()
 	s := decode(t, `
   horizon: 1h
   registries: [{name: reg, host: registry.example, bandwidth: 100Mbps}]
-  nodePools: [{name: general, nodes: 30}]
-  images: [{name: web, registry: reg, layers: [{digest: app, size: 200MB}]}]
-  workloads: [{name: web, image: web, replicas: 20}]
-  timeline: [{at: 10m, scale: {workload: web, replicas: 30}}]
+  nodePools: [{name: general, nodes: 32}]
+  images: [{name: web, registry: reg, layers: [{digest: app, size: 125MB}]}]
+  workloads: [{name: web, image: web, replicas: 16}]
+  timeline: [{at: 10m, scale: {workload: web, replicas: 32}}]
   policies: [{name: pace, pace: {}}]
 `)
 	if paced, _, _ := listen(t, &s.Spec); took(paced) > 80*time.Second {

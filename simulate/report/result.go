@@ -234,9 +234,10 @@ type Workload struct {
 	// Restarts counts Ready pods that had to start again because they were evicted or their node was removed. Pods that a
 	// rollout or a scale-down deletes do not count.
 	Restarts int64 `json:"restarts"`
-	// Evictions counts the pods that Pace evicted, whether they were Ready or were waiting for an image. The field is absent
-	// if there were none.
+	// Evictions counts the pods that Pace evicted while they waited for an image. The field is absent if there were none.
 	Evictions int64 `json:"evictions,omitempty"`
+	// EvictedAfterStart counts those of the evictions whose main container had started. Any is a fault of Pace.
+	EvictedAfterStart int64 `json:"-"`
 	// MeanFullestNode is the largest fraction of the workload's pods on one node, averaged over time. Pods that have not
 	// started yet count as being on other nodes.
 	MeanFullestNode float64 `json:"meanFullestNode"`

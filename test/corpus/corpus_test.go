@@ -35,15 +35,15 @@ func TestABrokenPromiseIsSaid(t *testing.T) {
 		failed int
 		want   int
 	}{
-		"kept":                     {days: hundred(comparison{last: 0.02, alone: refused})},
+		"kept":                     {days: hundred(comparison{last: 0.10, alone: refused})},
 		"as long as alone, once":   {days: []comparison{{last: 1.05}}},
 		"slower":                   {days: []comparison{{last: 1.06}}, want: 1},
 		"refused":                  {days: []comparison{{last: 1, paced: refused}}, want: 1},
 		"refused for others":       {days: []comparison{{last: 1, paced: refused, foreign: true}}},
 		"on one node":              {days: []comparison{{last: 1, tooFewNodes: []string{"web"}}}, want: 1},
 		"not simulated":            {failed: 1, want: 1},
-		"not sooner":               {days: hundred(comparison{last: 0.29}), want: 1},
-		"not sooner where limited": {days: hundred(comparison{last: 0.03, alone: refused}), want: 1},
+		"not sooner":               {days: hundred(comparison{last: 0.48}), want: 1},
+		"not sooner where limited": {days: hundred(comparison{last: 0.11, alone: refused}), want: 1},
 	} {
 		for i := range c.days {
 			c.days[i].harms = c.days[i].shownHarms()

@@ -40,7 +40,7 @@ func (r remedies) row(label string, counts func(ordinaryResult) bool) []string {
 	paced := totalsOf(only(r.paced, counts))
 	mirrored := totalsOf(only(r.mirrored, counts))
 	return []string{label, countCell(paced.days), ratioCell(mirrored.mean), ratioCell(paced.mean),
-		countCell(paced.price.services), countCell(paced.price.packed), countCell(paced.price.restarts)}
+		countCell(paced.price.services), countCell(paced.price.packed)}
 }
 
 func delayedBy(t trouble) func(ordinaryResult) bool {
@@ -94,7 +94,7 @@ func (f figures) addShortLimits(ctx context.Context) error {
 	addRow := func(limit, counted string, days []shortLimitResult) {
 		t := shortLimitTotalsOf(days)
 		f.addRow("short-limits", limit, counted, countCell(t.days), ratioCell(t.mean), ratioCell(t.throttled),
-			secondsCell(t.endAlone), secondsCell(t.endPaced), secondsCell(t.floor), ratioCell(t.spread), countCell(t.price.restarts), countCell(t.harmful))
+			secondsCell(t.endAlone), secondsCell(t.endPaced), secondsCell(t.floor), ratioCell(t.spread), countCell(t.harmful))
 	}
 	labels := map[traffic]string{pullTraffic: "pulls", requestTraffic: "requests", alwaysTraffic: "requests of `Always`"}
 	for _, d := range disclosures() {
@@ -170,14 +170,12 @@ func mixedRow(label string, days []mixedResult) []string {
 		}
 		return paced, alone
 	}
-	restartsPaced, restartsAlone := sums(func(o outcome) int64 { return o.restarts })
 	return []string{
 		label,
 		countCell(len(days)),
 		ratioCell(geometric(days, mixedResult.meanRatio)),
 		ratioCell(share(sums(func(o outcome) int64 { return o.pulls }))),
 		ratioCell(share(sums(func(o outcome) int64 { return o.throttled }))),
-		countCell(int(restartsPaced - restartsAlone)),
 		countCell(len(seedsWith(days, laterHarm, refusedHarm, meddlingHarm))),
 	}
 }

@@ -14,13 +14,14 @@
 // It prints the days with the worst ratio, and key=value figures for all. The ratio is how long the last pod took until
 // it was ready, with Pace divided by without: 0.5 means twice as fast. If a promise is broken, it says which, and the
 // exit code is not 0. Promises about means need at least a hundred days. A single day breaks a promise only if it does so with each
-// of three seeds of the simulator. The figures are those of the first seed.
+// of three seeds of the simulator. The figures are those of the first seed. A day fails at once if Pace evicts a pod whose main
+// container has started.
 //
 // The days of -days have plain pods and a registry that states its limit, and new nodes are held. Pace is tuned on days 1
 // to 100. To see whether that also helps on other days, use -days 101-300.
 //
 // With -ordinary the workloads have few replicas, sidecars and volumes, and the registry has one of eight troubles. Beside the
-// waits, it prints their price in spread, outages and restarts. Pace is tuned on days 1 to 192.
+// waits, it prints their price in spread and outages. Pace is tuned on days 1 to 192.
 //
 // With -surges an autoscaler multiplies the nodes of a nearly full pool. Pace is tuned on days 1 to 120. With -shape, only the
 // days with a quota run, in a cluster with one more ordinary fact, such as a zone constraint.

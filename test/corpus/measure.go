@@ -82,7 +82,22 @@ func simulated(ctx context.Context, text string, draw int, edits ...scenario.Edi
 	}
 	s.Spec.Seed += uint64(draw)
 	r, err := simulate.Run(ctx, s, simulate.Options{Workers: 1})
-	return s, r, err
+	if err != nil {
+		return nil, report.Result{}, err
+	}
+	return s, r, checkWhatRanKeptRunning(r)
+}
+
+// checkWhatRanKeptRunning returns an error if Pace evicted a pod whose main container had started. No day may show that, in any draw.
+func checkWhatRanKeptRunning(r report.Result) error {
+	for _, p := range r.Policies {
+		for _, w := range p.Workloads {
+			if w.EvictedAfterStart > 0 {
+				return fmt.Errorf("policy %s evicts %d pods of %s whose main container had started", p.Name, w.EvictedAfterStart, w.Name)
+			}
+		}
+	}
+	return nil
 }
 
 // waited returns the seconds, or the length of the whole run if a pod was never ready.

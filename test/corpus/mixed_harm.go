@@ -27,7 +27,6 @@ type outcome struct {
 	throttled   int64 // the kubelets' attempts, each of which gets several 429s
 	evictions   int64
 	pulls       int64
-	restarts    int64
 }
 
 func outcomeOf(p report.Policy) outcome {
@@ -46,7 +45,6 @@ func outcomeOf(p report.Policy) outcome {
 		throttled:   p.ThrottledAttempts,
 		evictions:   p.Evictions,
 		pulls:       p.Pulls,
-		restarts:    p.Restarts,
 	}
 }
 

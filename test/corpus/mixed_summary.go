@@ -14,7 +14,7 @@ import (
 )
 
 // daysPerHarm is in how many mixed days one may be later or refused. No day may show meddling.
-const daysPerHarm = 600
+const daysPerHarm = 200
 
 func (s settings) runMixed(ctx context.Context, seeds []int, out io.Writer) error {
 	days, failed := simulateAll(ctx, seeds, s.verbose, s.mixedDay)

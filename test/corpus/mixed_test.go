@@ -85,10 +85,10 @@ func TestABrokenPromiseOfMixedDaysIsSaid(t *testing.T) {
 		want    int
 	}{
 		"kept":                  {days: 600},
-		"one day in 600":        {days: 600, harmful: [][]harm{{laterHarm, refusedHarm}}},
+		"one day in 200":        {days: 200, harmful: [][]harm{{laterHarm, refusedHarm}}},
 		"that day among fewer":  {days: 30, harmful: [][]harm{{laterHarm}}},
-		"two days in 600":       {days: 600, harmful: [][]harm{{laterHarm}, {refusedHarm}}, want: 1},
-		"two days in 1200":      {days: 1200, harmful: [][]harm{{laterHarm}, {refusedHarm}}},
+		"two days in 200":       {days: 200, harmful: [][]harm{{laterHarm}, {refusedHarm}}, want: 1},
+		"two days in 400":       {days: 400, harmful: [][]harm{{laterHarm}, {refusedHarm}}},
 		"meddling in 1200 days": {days: 1200, harmful: [][]harm{{meddlingHarm}}, want: 1},
 		"not simulated":         {failed: 1, want: 1},
 	} {

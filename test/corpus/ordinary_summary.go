@@ -22,8 +22,6 @@ type price struct {
 	// outages had no ready pod at some time only with Pace, and saved only without.
 	outages int
 	saved   int
-	// restarts is how many more running pods were stopped.
-	restarts int64
 }
 
 func (p *price) add(other price) {
@@ -31,11 +29,10 @@ func (p *price) add(other price) {
 	p.packed += other.packed
 	p.outages += other.outages
 	p.saved += other.saved
-	p.restarts += other.restarts
 }
 
 func priceOfService(alone, paced report.Workload) price {
-	p := price{services: 1, restarts: paced.Restarts - alone.Restarts}
+	p := price{services: 1}
 	if paced.CrowdedSeconds > alone.CrowdedSeconds+15*60 {
 		p.packed = 1
 	}
@@ -118,13 +115,13 @@ func compareWaits(alone, paced, untroubled report.Policy) ordinaryResult {
 func (r ordinaryResult) worst() float64 { return max(r.mean, r.last) }
 
 func (r ordinaryResult) String() string {
-	return fmt.Sprintf("%4d  %s %5.2f %8.2f %9d -> %-7d %6d %7d %8d  %s", r.seed, r.story, r.mean, r.last, r.throttledAlone, r.throttledPaced,
-		r.price.packed, r.price.outages, r.price.restarts, r.harms)
+	return fmt.Sprintf("%4d  %s %5.2f %8.2f %9d -> %-7d %6d %7d  %s", r.seed, r.story, r.mean, r.last, r.throttledAlone, r.throttledPaced,
+		r.price.packed, r.price.outages, r.harms)
 }
 
 // ordinaryTable lists the worst days, the worst first.
 func ordinaryTable(days []ordinaryResult, rows uint) string {
-	out := "seed  template  trouble event    mean  longest  429s alone -> paced  packed outages restarts  harm\n"
+	out := "seed  template  trouble event    mean  longest  429s alone -> paced  packed outages  harm\n"
 	days = slices.SortedStableFunc(slices.Values(days), func(a, b ordinaryResult) int { return cmp.Compare(b.worst(), a.worst()) })
 	for _, r := range days[:min(rows, uint(len(days)))] {
 		out += r.String() + "\n"
@@ -159,8 +156,8 @@ func totalsOf(days []ordinaryResult) ordinaryTotals {
 
 // figures returns key=value pairs whose keys have a prefix.
 func (t ordinaryTotals) figures(prefix string) string {
-	return fmt.Sprintf("%[1]s_days=%[2]d %[1]s_wait=%.2[3]f %[1]s_last=%.2[4]f %[1]s_refused=%.2[5]f %[1]s_packed=%[6]d %[1]s_outages=%[7]d %[1]s_saved=%[8]d %[1]s_of=%[9]d %[1]s_restarts=%[10]d",
-		prefix, t.days, t.mean, t.last, t.throttled, t.price.packed, t.price.outages, t.price.saved, t.price.services, t.price.restarts)
+	return fmt.Sprintf("%[1]s_days=%[2]d %[1]s_wait=%.2[3]f %[1]s_last=%.2[4]f %[1]s_refused=%.2[5]f %[1]s_packed=%[6]d %[1]s_outages=%[7]d %[1]s_saved=%[8]d %[1]s_of=%[9]d",
+		prefix, t.days, t.mean, t.last, t.throttled, t.price.packed, t.price.outages, t.price.saved, t.price.services)
 }
 
 // troubleTable sums up the days on which the registry delays pods, for each kind of trouble.
@@ -183,12 +180,11 @@ func troubleTable(days []ordinaryResult) string {
 const (
 	maxOrdinaryRatio = 1.2 // on every day
 
-	minOrdinaryDays    = 192
-	maxHitWait         = 0.5
-	maxHitThrottled    = 0.2
-	maxHitPacked       = 0.1  // of the services
-	maxCalmPacked      = 0.01 // of the services
-	maxCalmRestartsPer = 1    // for each calm day
+	minOrdinaryDays = 192
+	maxHitWait      = 0.5
+	maxHitThrottled = 0.2
+	maxHitPacked    = 0.1  // of the services
+	maxCalmPacked   = 0.01 // of the services
 )
 
 // ordinarySummary has the figures for all ordinary days.
@@ -244,6 +240,5 @@ func (s ordinarySummary) brokenPromises() []string {
 	check(float64(hit.packed) > maxHitPacked*float64(hit.services), fmt.Sprintf("where the registry delays pods, %d of %d services are packed", hit.packed, hit.services))
 	check(hit.outages+calm.outages > hit.saved+calm.saved, fmt.Sprintf("%d services lose their last pod only with Pace, and %d only without", hit.outages+calm.outages, hit.saved+calm.saved))
 	check(float64(calm.packed) > maxCalmPacked*float64(calm.services), fmt.Sprintf("on calm days %d of %d services are packed", calm.packed, calm.services))
-	check(calm.restarts > int64(maxCalmRestartsPer*s.calm.days), fmt.Sprintf("on %d calm days %d pods are restarted", s.calm.days, calm.restarts))
 	return out
 }

@@ -25,17 +25,17 @@ func TestOrdinaryDaysAreThoseOfTheirSeeds(t *testing.T) {
 
 func TestAServiceIsChargedOnlyWhatPaceAdded(t *testing.T) {
 	t.Parallel()
-	alone := report.Workload{Restarts: 3, CrowdedSeconds: 100, LowestAvailability: 0.5}
-	down := report.Workload{Restarts: 5, CrowdedSeconds: 1001}
+	alone := report.Workload{CrowdedSeconds: 100, LowestAvailability: 0.5}
+	down := report.Workload{CrowdedSeconds: 1001}
 	for name, c := range map[string]struct {
 		alone, paced report.Workload
 		want         price
 	}{
 		"the same":           {alone, alone, price{services: 1}},
 		"down either way":    {down, down, price{services: 1}},
-		"worse with Pace":    {alone, down, price{services: 1, packed: 1, outages: 1, restarts: 2}},
-		"better with Pace":   {down, alone, price{services: 1, saved: 1, restarts: -2}},
-		"packed for a while": {alone, report.Workload{Restarts: 3, CrowdedSeconds: 1000, LowestAvailability: 0.5}, price{services: 1}},
+		"worse with Pace":    {alone, down, price{services: 1, packed: 1, outages: 1}},
+		"better with Pace":   {down, alone, price{services: 1, saved: 1}},
+		"packed for a while": {alone, report.Workload{CrowdedSeconds: 1000, LowestAvailability: 0.5}, price{services: 1}},
 	} {
 		if got := priceOfService(c.alone, c.paced); got != c.want {
 			t.Errorf("%s: %+v, want %+v", name, got, c.want)
@@ -58,7 +58,6 @@ func TestABrokenPromiseOfOrdinaryDaysIsSaid(t *testing.T) {
 		"packed":            {days: round(ordinaryResult{hit: true, mean: 0.5, last: 1, price: price{services: 9, packed: 1}}), want: 1},
 		"down more often":   {days: round(ordinaryResult{mean: 1, last: 1, price: price{outages: 1}}), want: 1},
 		"packed when calm":  {days: round(ordinaryResult{mean: 1, last: 1, price: price{services: 99, packed: 1}}), want: 1},
-		"restarts for none": {days: round(ordinaryResult{mean: 1, last: 1, price: price{restarts: 3}}), want: 1},
 	} {
 		for i := range c.days {
 			c.days[i].bound = maxOrdinaryRatio
@@ -123,20 +122,5 @@ func TestNodeHoldsDelayNoScaleUpBehindAMirror(t *testing.T) {
 	day, err := settings{policy: "nodes: {hold: true}"}.surgeDay(t.Context(), 41)
 	if err != nil || day.trouble != mirroredQuota || day.worst() > maxSurgeRatio {
 		t.Errorf("%v: %s, want a mirror and no ratio above %v", err, day, maxSurgeRatio)
-	}
-}
-
-// On these days, a limit on concurrent pulls delays pods by seconds. If Pace packs for that, it restarts 48 pods after the rescues of
-// day 692, and 21 after the preferences of day 9148.
-func TestABusyRegistryCausesFewRestarts(t *testing.T) {
-	t.Parallel()
-	for seed, ifPacked := range map[int]int64{692: 48, 9148: 21} {
-		day, err := settings{}.ordinaryDay(t.Context(), seed)
-		if err != nil || day.hit || day.throttledAlone == 0 {
-			t.Fatalf("want a calm day with throttled pulls: %s (%v)", day, err)
-		}
-		if day.price.restarts > ifPacked/2 {
-			t.Errorf("day %d has %d restarts, want at most half of %d", seed, day.price.restarts, ifPacked)
-		}
 	}
 }

@@ -98,12 +98,12 @@ func (r shortLimitResult) isDelayedByKnownLimit() bool {
 func (r shortLimitResult) isHarmful() bool { return len(r.harms) > 0 }
 
 const shortLimitHeading = "seed  limit is traffic  limit (+burst)               nodes pods rollouts Jobs within delayed  wait" +
-	"  floor no limit  end, s: alone -> paced  429s alone -> paced  spread packed restarts  harm\n"
+	"  floor no limit  end, s: alone -> paced  429s alone -> paced  spread packed  harm\n"
 
 func (r shortLimitResult) String() string {
-	return fmt.Sprintf("%4d  %s %-7t %5.2f %6.0f %8.0f %14.0f -> %-6.0f %10d -> %-6d %6.2f %6d %8d  %s", r.day.seed, r.day.story(), r.isDelayed(),
+	return fmt.Sprintf("%4d  %s %-7t %5.2f %6.0f %8.0f %14.0f -> %-6.0f %10d -> %-6d %6.2f %6d  %s", r.day.seed, r.day.story(), r.isDelayed(),
 		r.ratios.mean, r.day.floor().Seconds(), r.endUnlimited, r.endAlone, r.endPaced, r.ratios.throttledAlone, r.ratios.throttledPaced,
-		share(float64(r.nodesPaced), float64(r.nodesAlone)), r.ratios.price.packed, r.ratios.price.restarts, r.harms)
+		share(float64(r.nodesPaced), float64(r.nodesAlone)), r.ratios.price.packed, r.harms)
 }
 
 // shortLimitTable lists the harmful days, and then the worst of the others.
@@ -156,8 +156,8 @@ func shortLimitTotalsOf(days []shortLimitResult) shortLimitTotals {
 }
 
 func (t shortLimitTotals) String() string {
-	return fmt.Sprintf("days=%d wait=%.2f last=%.2f refused=%.2f floor=%.0f end_unlimited=%.0f end_alone=%.0f end_paced=%.0f spread=%.2f packed=%d of=%d restarts=%d harmed=%d",
-		t.days, t.mean, t.last, t.throttled, t.floor, t.endUnlimited, t.endAlone, t.endPaced, t.spread, t.price.packed, t.price.services, t.price.restarts, t.harmful)
+	return fmt.Sprintf("days=%d wait=%.2f last=%.2f refused=%.2f floor=%.0f end_unlimited=%.0f end_alone=%.0f end_paced=%.0f spread=%.2f packed=%d of=%d harmed=%d",
+		t.days, t.mean, t.last, t.throttled, t.floor, t.endUnlimited, t.endAlone, t.endPaced, t.spread, t.price.packed, t.price.services, t.harmful)
 }
 
 // delayedByLimit returns the days of one kind on which the limit delays pods.

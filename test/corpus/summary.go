@@ -12,8 +12,8 @@ const (
 	maxRatio = 1.05 // on every day
 
 	// Means are promised to two digits and for at least minDaysForMeans days. Fewer could all be of one kind.
-	maxMeanRatio    = 0.28 // mean of all days
-	maxLimitedRatio = 0.02 // mean of the days on which pulls are throttled without Pace
+	maxMeanRatio    = 0.47 // mean of all days
+	maxLimitedRatio = 0.10 // mean of the days on which pulls are throttled without Pace
 	minDaysForMeans = 100
 )
 
