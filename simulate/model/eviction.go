@@ -30,13 +30,17 @@ func (id PodID) evict(w *World, hadRun bool) {
 	}
 }
 
+// statusDelay is how long a kubelet takes to report a started container if it has nothing else to pull. No client of the API
+// server can know of the start before that.
+const statusDelay = 2 * time.Second
+
 func (p *pod) countEviction(w *World) {
 	if p.set == None {
 		return
 	}
 	l := w.sets[p.set].workload
 	l.evictions++
-	if p.mainContainer(&w.parts).started {
+	if main := p.mainContainer(&w.parts); main.started && (!main.unreported || w.now.Sub(main.changedAt) > statusDelay) {
 		l.evictedAfterStart++
 	}
 }

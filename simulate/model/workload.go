@@ -17,7 +17,7 @@ type workload struct {
 	startup    kernel.Delay
 	volumeWait kernel.Delay
 	evictions  int64
-	// evictedAfterStart counts those of the evictions whose main container had started, even if no status showed that yet.
+	// evictedAfterStart counts those of the evictions whose main container had started, unless that was within statusDelay.
 	evictedAfterStart int64
 	pools             []bool // by node pool: it may use that one
 	plane             *plane

@@ -215,6 +215,22 @@ func TestAPodStaysWhileAnEarlierContainerMayRun(t *testing.T) {
 	}
 }
 
+// The main container may have started from an image that another pod pulled, which no status shows until after the sidecar's pull.
+func TestAPodStaysUntilTheStatusAfterItsSidecarsPull(t *testing.T) {
+	t.Parallel()
+	m, p := throttledBesideACache()
+	m.evictable(func(g *Group, _ *Abilities) { g.LaterImages = []core.Image{"sidecar"} })
+	m.observe(Event{Pull: &PullSeen{Pod: p.ID, Image: "sidecar"}})
+	m.observe(Event{Pull: &PullSeen{Pod: p.ID, Image: "sidecar", Ended: true}})
+	if d := m.engine.Ask(m.now); len(d.Evictions) > 0 {
+		t.Errorf("evictions %+v before the status can show a start", d.Evictions)
+	}
+	m.advance(statusDelay)
+	if d := m.engine.Ask(m.now); len(d.Evictions) != 1 {
+		t.Errorf("evictions %+v although no status has shown a start, want one", d.Evictions)
+	}
+}
+
 // A kubelet can report the back-off in the very moment of its next attempt, and the container's start only a second later.
 func TestAPodStaysOnceItsKubeletHasPulled(t *testing.T) {
 	t.Parallel()

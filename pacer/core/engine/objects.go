@@ -247,6 +247,7 @@ type pod struct {
 
 	failingRevision    *revision  // the revision that counts it as failing
 	evictedAt          stamp.Time // when its eviction was last requested; 0: never
+	pulledAt           stamp.Time // when an Event last said that one of its pulls has succeeded
 	unschedulableSince stamp.Time // 0: the scheduler may find a node
 
 	// set is the set of its group that holds it, and setIndex its place there.

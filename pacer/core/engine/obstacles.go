@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/pullpace/pace/pacer/core/engine/internal/evictions"
+	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
 )
 
 // Obstacle says why a pod is not evicted. It is empty if the pod may be.
@@ -125,7 +126,7 @@ func (x evictionRules) obstacleTo(reason EvictionReason, p *pod, planned []strin
 // untimedObstacleTo returns an obstacle whose end is not known.
 func (x evictionRules) untimedObstacleTo(reason EvictionReason, p *pod) Obstacle {
 	g := p.group.Get()
-	if obstacle := g.ObstacleTo(reason, &Pod{Terminating: p.terminating, Protected: p.protected, Ran: p.ran || p.mayRunUnreported()}); obstacle != "" {
+	if obstacle := g.ObstacleTo(reason, &Pod{Terminating: p.terminating, Protected: p.protected, Ran: p.ran || p.mayRunUnreported(x.now)}); obstacle != "" {
 		return obstacle
 	}
 	switch {
@@ -141,10 +142,16 @@ func (x evictionRules) untimedObstacleTo(reason EvictionReason, p *pod) Obstacle
 	return ""
 }
 
+// statusDelay is how long a kubelet may take to write the status of a pod after its last pull.
+const statusDelay = 2 * time.Second
+
 // mayRunUnreported reports whether a container may run although the pod's status does not show it. The kubelet pulls and starts
 // one container after the other, and writes the status only after the last. Source: SyncPod in pkg/kubelet/kubelet.go of
 // Kubernetes 1.37.
-func (p *pod) mayRunUnreported() bool {
+func (p *pod) mayRunUnreported(now time.Time) bool {
+	if p.pulledAt != 0 && stamp.Of(now).Sub(p.pulledAt) < statusDelay {
+		return true
+	}
 	if slices.ContainsFunc(p.failures, func(f failure) bool { return f.outdated }) {
 		return true
 	}

@@ -315,6 +315,7 @@ func (t *pullTracker) observeSeen(now time.Time, seen PullSeen) {
 		}
 		return
 	}
+	p.pulledAt = stamp.Of(now)
 	if last := p.failureOf(seen.Image); last != nil {
 		last.outdated = true
 	}

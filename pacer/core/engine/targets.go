@@ -26,7 +26,7 @@ func (c *cluster) packingOf(g *group) placement.Packing {
 		Forbidden:    g.Stateful || g.Owner.NeverPack,
 		Transient:    g.Follow.Transient,
 		PrefersApart: g.Follow.PrefersApart,
-		RollsOut:     g.Lane == LaneNormal && c.servesElsewhere(g.revision),
+		RollsOut:     c.servesElsewhere(g.revision),
 	}
 }
 
