@@ -125,7 +125,7 @@ func TestARunningSecondContainerProtectsLocalStorage(t *testing.T) {
 	}
 }
 
-// The budget rejects the rebalancing that follows the first outage. That must not delay the rescues in the second.
+// A budget ignores Pending pods, and Pace evicts no others. So one that allows no disruption delays no rescue in either outage.
 func TestADisruptionBudgetDelaysNoRescue(t *testing.T) {
 	t.Parallel()
 	longestWait := func(budget string) time.Duration {
@@ -141,6 +141,6 @@ func TestADisruptionBudgetDelaysNoRescue(t *testing.T) {
 	}
 	const kubeletSync = 15 * time.Second // by which two runs differ in when a failure shows
 	if blocked, free := longestWait("0"), longestWait("1"); blocked > free+kubeletSync {
-		t.Errorf("the longest wait is %v, and %v if the budget allows rebalancing", blocked, free)
+		t.Errorf("the longest wait is %v, and %v if the budget allows a disruption", blocked, free)
 	}
 }

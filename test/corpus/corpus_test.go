@@ -95,7 +95,7 @@ func TestPromisesHoldOnAFewDays(t *testing.T) {
 		12, 13, 16, 24, 97, // without Pace it is not: rollouts, rollbacks, scale-ups, new nodes, a fixed window
 		23, // a bucket without headers, and new nodes that nobody needs yet
 		72, // others use the account too
-		52, // nothing is short, and spare copies must not queue ahead of a rollout's pulls
+		52, // nothing is short
 	}
 	for _, peers := range []string{"paced", "both"} {
 		if days, failed := (settings{peers: peers}).compare(t.Context(), append(seeds, 36, 68, 80)); len(summarize(days, failed).brokenPromises()) > 0 {
