@@ -254,7 +254,7 @@ type Workload struct {
 	// TerminationGracePeriod is how long a deleted pod takes to exit, if one of its containers has started. The pod keeps its
 	// place on the node meanwhile. If this field is not set, pods exit at once.
 	TerminationGracePeriod time.Duration `json:"terminationGracePeriod,omitempty" want:"0..24h"`
-	// PodDisruptionBudget limits Pace's evictions of running pods. Removed and replaced nodes ignore it.
+	// PodDisruptionBudget limits evictions when a replaced node is drained. A node that is removed or lost ignores it.
 	PodDisruptionBudget PodDisruptionBudget `json:"podDisruptionBudget,omitzero" for:"Deployment, Job, Rollout, StatefulSet, CronJob"`
 	// Strategy says how a rollout replaces the pods, and how many at a time.
 	Strategy Strategy `json:"strategy,omitempty" for:"Deployment, DaemonSet, Rollout"`
