@@ -136,7 +136,7 @@ func TestTheOneTableHasWhatTheReaderNeeds(t *testing.T) {
 		"broken-release":                  {[]string{"DOWNTIME", "no change", "Pace (do first)"}, []string{"POLICY", "a mirror", "ASSUMES"}},
 		"broken-release -o wide":          {[]string{"DOWNTIME", "a mirror", "POLICY"}, nil},
 		"broken-release --replications 2": {[]string{"POLICY", "[min-max]"}, []string{"REMEDY"}},
-		"release":                         {[]string{"RESTARTS", "a login and Pace", "a mirror"}, []string{"POLICY", "baked images"}},
+		"release":                         {[]string{"a login and Pace", "a mirror"}, []string{"RESTARTS", "POLICY", "baked images"}},
 		"canary-at-the-gates":             {[]string{"-o wide shows", "Rollout step"}, []string{"POLICY"}},
 		"canary-at-the-gates -o wide":     {[]string{"WaitingForBudget"}, nil},
 	} {
