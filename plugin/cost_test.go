@@ -127,7 +127,7 @@ func TestCostSaysThatAJobWithADeadlineIsNotHeld(t *testing.T) {
 		}
 		h.expect(h.run("cost", "-f", "job.yaml", "-o", "json"), ExitHold)
 		var cost view.Cost
-		if err := json.Unmarshal([]byte(h.out.String()), &cost); err != nil || cost.NotHeld != want {
+		if err := json.Unmarshal(h.out.Bytes(), &cost); err != nil || cost.NotHeld != want {
 			t.Errorf("%s: notHeld is %q, %v; want %q", manifest, cost.NotHeld, err, want)
 		}
 	}

@@ -191,8 +191,6 @@ func differencesOutOfSight() []difference {
 	}}
 }
 
-func isOfJob(group string) bool { return strings.HasPrefix(group, "Job/") }
-
 func (c *cluster) podNamed(name string) *pod {
 	id, _ := podNumber(core.PodID(name))
 	return c.pods[id]
