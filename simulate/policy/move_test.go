@@ -32,3 +32,24 @@ spec:
 		t.Errorf("after %d answers of 429 the last pod is ready after %v, want one that was refused within 5m", pace.Throttled, last(pace))
 	}
 }
+
+// A rollout with four pulls puts eight pods in pairs. Later the registry fails, unnoticed, just as one of their nodes goes. Without Pace each
+// node has the image by then. So the pods that fail on the unused nodes must not wait until the outage has lasted long enough for packing.
+func TestALostPodDoesNotWaitForThePullThatPaceSaved(t *testing.T) {
+	t.Parallel()
+	s := decode(t, `
+  horizon: 6h
+  registries: [{name: hub, host: docker.io, limiters: [{type: RollingLog, limit: 4, window: 1h}]}]
+  nodePools: [{name: unused, nodes: 2}, {name: general, nodes: 4}]
+  workloads: [{name: web, replicas: 8}]
+  faults: [{at: 4h, for: 30m, outage: {registry: hub, mode: "503"}}]
+  timeline: [{at: 1m, setImage: {workload: web}}, {at: 4h1s, removeNodes: {pool: general, count: 1}}]`)
+	_, pace := bothOf(t, &s.Spec)
+	if pace.Workloads[0].Evictions == 0 {
+		t.Fatal("no pod failed on a node without the image: the test shows nothing")
+	}
+	// A kubelet shows a failure within 15 s, and the replacement starts within as much again.
+	if last(pace) > 30*time.Second {
+		t.Errorf("the last pod is ready after %v, want at most 30s", last(pace))
+	}
+}

@@ -174,7 +174,7 @@ func (p *pod) waitsForLostImage() (waitingPod, bool) {
 // if its wait is below the price of one more pod on that node.
 func planRescues(t *turn, stuck []waitingPod) (rescues []Eviction) {
 	byGroup := map[*group]*targets{}
-	lostFor := map[*group]time.Duration{}
+	leastGain := map[*group]time.Duration{}
 	for _, waiting := range stuck {
 		if len(rescues) == maxEvictions {
 			break
@@ -186,9 +186,12 @@ func planRescues(t *turn, stuck []waitingPod) (rescues []Eviction) {
 		x := ensure(byGroup, g)
 		if x.group == nil {
 			x.findForSuccessor(&t.snapshot, g, t.rules.moves)
-			lostFor[g] = t.cluster.waitForLostImage(t.now, g)
+			leastGain[g] = t.cluster.waitForLostImage(t.now, g)
+			if g.repairsPacked() {
+				leastGain[g] = max(leastGain[g], placement.WorthAnyPacking)
+			}
 		}
-		gain := max(t.gainOfRescue(waiting), lostFor[g])
+		gain := max(t.gainOfRescue(waiting), leastGain[g])
 		packing := t.cluster.packingOf(g)
 		needsSibling := failsDespiteImage(t.cluster, waiting)
 		isWorthIt := func(to *placement.Node) bool {

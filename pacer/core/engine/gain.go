@@ -38,9 +38,7 @@ func (t *turn) gainOn(a *accountState, c *candidate) time.Duration {
 		// A replacement does not wait at its gate. It would be throttled, and then be evicted; see gainOfRescue.
 		wait = max(wait, a.supply.WaitAfter429(t.now))
 	}
-	wouldFail := a.supply.LacksNow(asked.Units) || !a.supply.Serves()
-	if c.group.Lane == LaneRepair && wouldFail && c.group.revision.fullestPlaced() > 1 {
-		// Without Pace it would not wait at all, because the nodes whose pulls Pace has saved would have its images.
+	if wouldFail := a.supply.LacksNow(asked.Units) || !a.supply.Serves(); wouldFail && c.group.repairsPacked() {
 		return max(wait, placement.WorthAnyPacking)
 	}
 	if a.supply.State != supply.Limited || wait >= supply.LongestForecast || t.seldomCharged(c, a.account) || c.repairsPayEach() {
@@ -53,6 +51,10 @@ func (t *turn) gainOn(a *accountState, c *candidate) time.Duration {
 	inSeries := t.snapshot.continuesSeries(a, c.group.revision) || t.repairsBlindly(c, a)
 	return max(wait, a.supply.Forecast(asked.Units-a.onNewNodes, inSeries))
 }
+
+// repairsPacked reports whether a group replaces lost pods of a revision that Pace has packed. Without Pace they would not wait at all,
+// because the nodes whose pulls Pace has saved would have their images. So no wait of theirs is too short for packing.
+func (g *group) repairsPacked() bool { return g.Lane == LaneRepair && g.revision.fullestPlaced() > 1 }
 
 // seldomCharged reports whether an account is not charged for every pull of a candidate's images, as
 // behind a mirror, declared or not. Its reservations then say more than is spent.

@@ -9,6 +9,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/e2e/suite"
 	"github.com/pullpace/pace/test/registry"
@@ -71,22 +72,19 @@ func drainDeployment(ctx context.Context, s *stage.Stage, r *suite.Report) error
 	return w.drain(ctx)
 }
 
-// drainUnaware drains a node while the registry refuses pulls, although its headers say that some are left. Half of the
-// nodes lack the image and are empty, so pods go there and are refused. They must move to nodes that have it.
+// drainUnaware drains a node while the registry refuses pulls, although its headers say that some are left. Pace has left two
+// nodes empty and without the image, so pods go there and are refused. They must move to nodes that have it.
 func drainUnaware(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	d, err := deployment(ctx, s)
 	if err != nil {
 		return err
 	}
-	var empty []string
-	for _, node := range s.Cluster.Nodes()[nodes/2:] {
-		empty = append(empty, node.Name())
-	}
-	if err := s.Kubectl(ctx, append([]string{"cordon"}, empty...)...).Tells(0); err != nil {
+	w, err := releaseInPairs(ctx, s, r, d)
+	if err != nil {
 		return err
 	}
-	w, err := releaseLastPulls(ctx, s, r, d, s.Options.Limit-nodes/2) // all that the first image leaves
-	if err := errors.Join(err, s.Kubectl(context.WithoutCancel(ctx), append([]string{"uncordon"}, empty...)...).Tells(0)); err != nil {
+	s.Host.SetLimit(0, 10*s.Options.Limit)
+	if err := s.AwaitAccount(ctx, "Pace to see quota again", func(a v1alpha1.AccountStatus) bool { return a.Remaining > s.Options.Limit }); err != nil {
 		return err
 	}
 	w.unaware = true

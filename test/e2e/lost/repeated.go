@@ -42,7 +42,7 @@ func kindOfLoss(i int) lossKind {
 	return lossKind{replica: []string{"leader", "standby", "none"}[i%3], headersLie: i%2 == 1}
 }
 
-// loseRepeatedly drains one of the three nodes of a service again and again. Each loss has a registry host
+// loseRepeatedly drains one of the five nodes of a service again and again. Each loss has a registry host
 // of its own, so that nothing that Pace has learned helps it.
 func loseRepeatedly(ctx context.Context, lab *stage.Lab, r *suite.Report) error {
 	losses := lossKinds
@@ -61,7 +61,7 @@ func loseRepeatedly(ctx context.Context, lab *stage.Lab, r *suite.Report) error 
 		if err != nil {
 			return err
 		}
-		took, err := loseOneOfThree(ctx, s, kindOfLoss(i))
+		took, err := loseOneOfFive(ctx, s, kindOfLoss(i))
 		if err != nil {
 			return fmt.Errorf("loss %d, %+v: %w", i+1, kindOfLoss(i), err)
 		}
@@ -77,9 +77,9 @@ func loseRepeatedly(ctx context.Context, lab *stage.Lab, r *suite.Report) error 
 	return nil
 }
 
-// loseOneOfThree runs a service on three nodes and drains one of them while no pull is served. It returns how long it took until
-// each of the others had half of the pods.
-func loseOneOfThree(ctx context.Context, s *stage.Stage, kind lossKind) (took time.Duration, err error) {
+// loseOneOfFive runs a service on five nodes and drains one of them while no pull is served. The other four are enough for a sound
+// spread. It returns how long it took until they ran all pods.
+func loseOneOfFive(ctx context.Context, s *stage.Stage, kind lossKind) (took time.Duration, err error) {
 	lost, kept, err := chooseNodes(ctx, s, kind)
 	if err != nil {
 		return 0, err
@@ -100,8 +100,7 @@ func loseOneOfThree(ctx context.Context, s *stage.Stage, kind lossKind) (took ti
 	soon, cancel := context.WithTimeout(ctx, backWithin)
 	defer cancel()
 	_, err = s.AwaitPods(soon, app, fmt.Sprintf("all pods to be ready on %s before the quota returns", kept), func(pods []corev1.Pod) bool {
-		standing := stage.ReadyByNode(pods)
-		return standing[kept[0]] == replicas/2 && standing[kept[1]] == replicas/2
+		return stage.Count(pods, func(p *corev1.Pod) bool { return ready(p) && slices.Contains(kept, p.Spec.NodeName) }) == replicas
 	})
 	took = time.Since(began)
 	return took, errors.Join(err, <-drained, s.Kubectl(context.WithoutCancel(ctx), "uncordon", lost).Tells(0))
@@ -129,7 +128,7 @@ func runOn(ctx context.Context, s *stage.Stage, chosen []string) (err error) {
 	return err
 }
 
-// chooseNodes waits until both replicas of the controller are ready. It returns the node to lose, and two others.
+// chooseNodes waits until both replicas of the controller are ready. It returns the node to lose, and all others but one.
 func chooseNodes(ctx context.Context, s *stage.Stage, kind lossKind) (lost string, kept []string, err error) {
 	nodeOf := map[string]string{}
 	err = stage.Poll(ctx, "a leader and a standby", func(ctx context.Context) (bool, string, error) {
@@ -155,8 +154,10 @@ func chooseNodes(ctx context.Context, s *stage.Stage, kind lossKind) (lost strin
 	}
 	s.FavourControllers(ctx)
 	others := slices.DeleteFunc(nodeNames(s), func(name string) bool { return name == nodeOf["leader"] || name == nodeOf["standby"] })
-	nodeOf["none"] = others[2]
-	return nodeOf[kind.replica], others[:2], nil
+	nodeOf["none"] = others[0]
+	lost = nodeOf[kind.replica]
+	withoutImage := others[1]
+	return lost, slices.DeleteFunc(nodeNames(s), func(name string) bool { return name == lost || name == withoutImage }), nil
 }
 
 func nodeNames(s *stage.Stage) (names []string) {

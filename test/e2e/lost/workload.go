@@ -53,22 +53,9 @@ func deployment(ctx context.Context, s *stage.Stage) (*appsv1.Deployment, error)
 	return d, nil
 }
 
-// releaseInPairs leaves a release just enough pulls for a sound spread, beyond which a rollout must not go.
+// releaseInPairs creates a workload, and leaves the rollout of its next image just enough pulls for a sound spread, beyond which a
+// rollout must not go.
 func releaseInPairs(ctx context.Context, s *stage.Stage, r *suite.Report, d *appsv1.Deployment) (*workload, error) {
-	w, err := releaseLastPulls(ctx, s, r, d, soundNodes)
-	if err != nil {
-		return nil, err
-	}
-	pods, err := s.Pods(ctx, app)
-	if most := stage.MostOnANode(pods); most > replicas/soundNodes {
-		return nil, fmt.Errorf("the rollout has put %d pods on %s, want pairs", most, w.fullestNode)
-	}
-	return w, err
-}
-
-// releaseLastPulls creates a workload and rolls out its next image while only so many pulls are
-// left.
-func releaseLastPulls(ctx context.Context, s *stage.Stage, r *suite.Report, d *appsv1.Deployment, left int64) (*workload, error) {
 	w := &workload{Stage: s, report: r}
 	var err error
 	if w.witness, err = s.Witness(ctx); err != nil {
@@ -82,8 +69,8 @@ func releaseLastPulls(ctx context.Context, s *stage.Stage, r *suite.Report, d *a
 	if err := rolledOut(); err != nil {
 		return nil, err
 	}
-	s.Host.Spend(s.Identity(), s.Host.Remaining(0, s.Identity())-left)
-	if err := s.AwaitAccount(ctx, "Pace to know what is left", func(a v1alpha1.AccountStatus) bool { return a.Remaining == left }); err != nil {
+	s.Host.Spend(s.Identity(), s.Host.Remaining(0, s.Identity())-soundNodes)
+	if err := s.AwaitAccount(ctx, "Pace to know what is left", func(a v1alpha1.AccountStatus) bool { return a.Remaining == soundNodes }); err != nil {
 		return nil, err
 	}
 	began := time.Now()
@@ -94,6 +81,13 @@ func releaseLastPulls(ctx context.Context, s *stage.Stage, r *suite.Report, d *a
 		return nil, err
 	}
 	r.Note("released_after", time.Since(began).Round(time.Second))
+	pods, err := s.Pods(ctx, app)
+	if err != nil {
+		return nil, err
+	}
+	if most := stage.MostOnANode(pods); most > replicas/soundNodes {
+		return nil, fmt.Errorf("the rollout has put %d pods on a node, want pairs", most)
+	}
 	return w, w.findFullestNode(ctx, "pods")
 }
 
