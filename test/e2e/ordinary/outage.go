@@ -20,8 +20,10 @@ import (
 const (
 	podsBefore = 2
 	podsAfter  = 6
-	// scaledWithin is enough for each new pod to start its init container or sidecar, fail to pull, and be replaced.
-	scaledWithin = time.Minute
+	// scaledWithin is enough for each new pod to start its init container or sidecar, fail to pull, and be replaced. Three pods on a
+	// node are worth a wait of five minutes, which Pace expects once pulls have failed for 75 s. The kubelet's attempt that shows this
+	// comes by about 95 s.
+	scaledWithin = 2 * time.Minute
 )
 
 // scaledApps returns the Deployments that are scaled up. A container of each new pod has started when its pull fails.

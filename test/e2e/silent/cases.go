@@ -19,8 +19,11 @@ const (
 	replicas = 8
 	// smallLayer is the size of a layer whose download takes no time worth measuring.
 	smallLayer = 64 << 10
-	// scaledWithin is how soon a scale-up must be complete while the registry is down.
-	scaledWithin = 45 * time.Second
+	// scaledWithin is how soon a scale-up must be complete while the registry is down. Four pods on a node are worth a wait of five
+	// minutes, which Pace expects once pulls have failed for 75 s. The kubelet's attempt that shows this comes by about 95 s.
+	scaledWithin = 2 * time.Minute
+	// aloneFor is how long the scale-up gets without Pace. It cannot end in any time.
+	aloneFor = 45 * time.Second
 )
 
 // Plans returns the suite.
@@ -111,7 +114,7 @@ func outage(ctx context.Context, lab *stage.Lab, r *suite.Report) error {
 		return s.measure(limited, key, func(string) string { return fmt.Sprintf(`{"spec":{"replicas":%d}}`, replicas) })
 	}
 	err := withoutPace(ctx, lab, r, func(s *scene) error {
-		alone, err := scaleUp(s, "alone", scaledWithin)
+		alone, err := scaleUp(s, "alone", aloneFor)
 		switch {
 		case err == nil:
 			return errors.New("the scale-up was complete without Pace, so there is nothing to compare")
@@ -125,7 +128,7 @@ func outage(ctx context.Context, lab *stage.Lab, r *suite.Report) error {
 	}
 	return withPace(ctx, lab, r, func(s *scene) error {
 		// The registry stays down, so without help the scale-up would not end in any time.
-		paced, err := scaleUp(s, "paced", 3*scaledWithin)
+		paced, err := scaleUp(s, "paced", scaledWithin+time.Minute)
 		if err == nil && paced.last > scaledWithin {
 			r.Miss(fmt.Errorf("the scale-up took %s, want at most %s", paced.last, scaledWithin))
 		}
