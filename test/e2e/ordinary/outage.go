@@ -20,9 +20,8 @@ import (
 const (
 	podsBefore = 2
 	podsAfter  = 6
-	// scaledWithin is enough for each new pod to start its init container or sidecar, fail to pull, and be replaced. Three pods on a
-	// node are worth a wait of five minutes, which Pace expects once pulls have failed for 75 s. The kubelet's attempt that shows this
-	// comes by about 95 s.
+	// scaledWithin is enough for each new pod to start its init container or sidecar, fail to pull, and be replaced. Pace exceeds a
+	// sound spread only once pulls have failed for 75 s, and learns that from the kubelet's next attempt, at about 95 s.
 	scaledWithin = 2 * time.Minute
 )
 

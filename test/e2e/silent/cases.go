@@ -19,10 +19,10 @@ const (
 	replicas = 8
 	// smallLayer is the size of a layer whose download takes no time worth measuring.
 	smallLayer = 64 << 10
-	// scaledWithin is how soon a scale-up must be complete while the registry is down. Four pods on a node are worth a wait of five
-	// minutes, which Pace expects once pulls have failed for 75 s. The kubelet's attempt that shows this comes by about 95 s.
+	// scaledWithin is how soon a scale-up must be complete while the registry is down. Pace exceeds a sound spread only
+	// once pulls have failed for 75 s, and learns that from the kubelet's next attempt, at about 95 s.
 	scaledWithin = 2 * time.Minute
-	// aloneFor is how long the scale-up gets without Pace. It cannot end in any time.
+	// aloneFor is how long the scale-up without Pace is watched. It never completes, so a longer time shows nothing more.
 	aloneFor = 45 * time.Second
 )
 
@@ -127,7 +127,7 @@ func outage(ctx context.Context, lab *stage.Lab, r *suite.Report) error {
 		return err
 	}
 	return withPace(ctx, lab, r, func(s *scene) error {
-		// The registry stays down, so without help the scale-up would not end in any time.
+		// A scale-up that is merely late misses the benchmark's bound, and does not fail the test.
 		paced, err := scaleUp(s, "paced", scaledWithin+time.Minute)
 		if err == nil && paced.last > scaledWithin {
 			r.Miss(fmt.Errorf("the scale-up took %s, want at most %s", paced.last, scaledWithin))
