@@ -1,3 +1,5 @@
+# Argo CD and `helm template` cannot read the cluster, so with them a value that you leave out has the default of a new installation.
+
 # The spec of the PacePolicy "default". It takes every field of that resource, such as maxHold or namespaceSelector.
 policy:
   # Shadow only reports which pods would wait, and Enforce makes them wait. Each upgrade applies this value.
@@ -6,7 +8,6 @@ policy:
   pullFirst:
     # When Pace keeps the old pod of a StatefulSet, a DaemonSet or a Recreate Deployment until the new images are pulled:
     # Never, WhenAtRisk or Always. If it is empty, a new PacePolicy has Always, and an existing one keeps its setting.
-    # With Argo CD, an empty value means Never, because the chart cannot see whether the policy is new.
     rollouts: ""
     # When Pace holds the evictions of a drain until another node has the images: Never, WhenAtRisk or Always.
     # drains: Never
@@ -48,10 +49,10 @@ evictions: true
 # also delete a gated pod whose release is rejected.
 prePulls: true
 # The permission to list Services and PodDisruptionBudgets, so that a pre-pull pod can have the labels that an admission policy
-# demands. With null, a new installation has it, and an upgrade leaves it as it is. With Argo CD, null means false.
+# demands. With null, a new installation has it, and an upgrade leaves it as it is.
 selectors: null
 # The permission to create a PullBudget for each registry that pods pull from. With null, a new installation has
-# it, and an upgrade leaves it as it is. Argo CD renders every sync as a new installation.
+# it, and an upgrade leaves it as it is.
 registries: null
 # The permission to taint new nodes until the quota covers their DaemonSets. It also sets nodes.hold in the policy.
 # Node holds apply to all nodes, whichever namespaces are opted in.

@@ -12,6 +12,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
+
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 )
 
@@ -54,13 +56,35 @@ func clusterWith(t *testing.T, spec string) string {
 	return file
 }
 
+// The chart can tell who renders it, by the answers to its lookups and by the kinds that it is given. Neither may change the
+// policy or the permissions of a new installation.
+func TestEveryInstallerGivesTheSameDefaults(t *testing.T) {
+	t.Parallel()
+	const chart = "template pace ../manifests --namespace pullpace-system --kube-version 1.37 --set policy.mode=Shadow"
+	// Argo CD passes each kind of the destination cluster like this (APIResourcesToStrings in its util/argo).
+	const argoCD = " --api-versions apps/v1 --api-versions apps/v1/Deployment"
+	helms := helms(t)
+	want := printed(t, "", "")
+	if got := decoded[v1alpha1.PacePolicy](t, want, "PacePolicy default").Spec.PullFirst; got == nil || got.Rollouts != v1alpha1.PullFirstAlways {
+		t.Errorf("the plugin installs pullFirst %+v, want rollouts Always", got)
+	}
+	for installer, manifests := range map[string][]byte{
+		"kustomize":           kustomized(t, []string{"shadow"}),
+		"helm install":        run(t, helms["v3"], append(strings.Fields(chart), "--dry-run=server", "--kubeconfig", clusterWith(t, ""))...),
+		"Argo CD with Helm 3": run(t, helms["v3"], strings.Fields(chart+argoCD)...),
+		"Argo CD with Helm 4": run(t, helms["v4"], strings.Fields(chart+argoCD)...),
+	} {
+		if diff := cmp.Diff(want, objects(t, manifests)); diff != "" {
+			t.Errorf("what %s applies (-plugin +%[1]s):\n%s", installer, diff)
+		}
+	}
+}
+
 func TestChartTurnsPullFirstOnOnlyInANewPolicy(t *testing.T) {
 	t.Parallel()
 	const (
 		earlier    = `{"mode": "Enforce"}`
 		whenAtRisk = `{"mode": "Enforce", "pullFirst": {"rollouts": "WhenAtRisk"}}`
-		// Argo CD passes each kind of the destination cluster like this (APIResourcesToStrings in its util/argo).
-		argoCD = "--api-versions apps/v1 --api-versions apps/v1/Deployment"
 	)
 	helms := helms(t)
 	for name, tc := range map[string]struct {
@@ -77,9 +101,8 @@ func TestChartTurnsPullFirstOnOnlyInANewPolicy(t *testing.T) {
 		"an upgrade of a policy with the field": {true, whenAtRisk, "--is-upgrade", v1alpha1.PullFirstWhenAtRisk},
 		"an upgrade with the value":             {true, whenAtRisk, "--is-upgrade --set policy.pullFirst.rollouts=Never", v1alpha1.PullFirstNever},
 		"helm template":                         {false, "", "", v1alpha1.PullFirstAlways},
-		"helm template of an upgrade":           {false, "", "--is-upgrade", ""},
-		"Argo CD":                               {false, "", argoCD, ""},
-		"Argo CD with the value":                {false, "", argoCD + " --set policy.pullFirst.rollouts=WhenAtRisk", v1alpha1.PullFirstWhenAtRisk},
+		"helm template of an upgrade":           {false, "", "--is-upgrade", v1alpha1.PullFirstAlways},
+		"helm template with the value":          {false, "", "--set policy.pullFirst.rollouts=Never", v1alpha1.PullFirstNever},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -73,7 +73,6 @@ func TestChartHasAnEmptyPlacementByDefault(t *testing.T) {
 	for name, flags := range map[string][]string{
 		"a new installation": nil,
 		"an upgrade":         {"--is-upgrade"},
-		"Argo CD":            {"--api-versions", "apps/v1/Deployment"},
 	} {
 		all := objects(t, rendered(t, append(flags, "--set", "policy.mode=Enforce")...))
 		if diff := cmp.Diff(&v1alpha1.Placement{}, decoded[v1alpha1.PacePolicy](t, all, "PacePolicy default").Spec.Placement); diff != "" {
@@ -225,9 +224,6 @@ func TestExamplesForGitOps(t *testing.T) {
 		return spec, all
 	}
 	argo, _ := example("argocd/application.yaml", "Application", "source", "helm", "valuesObject")
-	if _, set, _ := unstructured.NestedBool(argo, "source", "helm", "valuesObject", "registries"); !set {
-		t.Error("the Application does not set registries, as docs/install.md says it must")
-	}
 	flux, all := example("flux/helmrelease.yaml", "HelmRelease", "values")
 
 	config := decoded[admissionv1.MutatingWebhookConfiguration](t, all, "MutatingWebhookConfiguration pacer")

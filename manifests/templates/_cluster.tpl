@@ -24,12 +24,11 @@ does not grant it.
 {{- end }}
 {{- end }}
 
-{{- /* The same for the permission to list Services and PodDisruptionBudgets. With Argo CD, only the value counts; see pace.pullFirst. */ -}}
+{{- /* The same for the permission to list Services and PodDisruptionBudgets. */ -}}
 {{- define "pace.readsSelectors" }}
-{{- $byArgo := and (.Capabilities.APIVersions.Has "apps/v1/Deployment") (not (lookup "v1" "Namespace" "" "kube-system")) }}
 {{- if kindIs "bool" .Values.selectors }}
 {{- ternary "true" "" .Values.selectors }}
-{{- else if or (and .Release.IsInstall (not $byArgo)) (lookup "rbac.authorization.k8s.io/v1" "ClusterRoleBinding" "" "pacer-selectors") }}
+{{- else if or .Release.IsInstall (lookup "rbac.authorization.k8s.io/v1" "ClusterRoleBinding" "" "pacer-selectors") }}
 {{- "true" }}
 {{- end }}
 {{- end }}
@@ -57,8 +56,7 @@ an existing one may have been switched by hand. A new installation also takes ba
 
 {{- /*
 pullFirst.rollouts of the release's PacePolicy, or nothing. Without the value, a new policy has Always, and an existing
-one keeps what it has. Argo CD renders every sync as a new installation and cannot look at the cluster, so there only the
-value counts. Unlike a plain `helm template`, it passes the kinds that the cluster serves.
+one keeps what it has.
 */ -}}
 {{- define "pace.pullFirst" }}
 {{- $value := ((.Values.policy | default dict).pullFirst | default dict).rollouts }}
@@ -67,7 +65,7 @@ value counts. Unlike a plain `helm template`, it passes the kinds that the clust
 {{- $value }}
 {{- else if $existing }}
 {{- dig "spec" "pullFirst" "rollouts" "" $existing }}
-{{- else if include "pace.missingMeansNew" . }}
+{{- else }}
 {{- "Always" }}
 {{- end }}
 {{- end }}
@@ -79,11 +77,6 @@ value counts. Unlike a plain `helm template`, it passes the kinds that the clust
 {{- $existing = lookup "pullpace.dev/v1alpha1" "PacePolicy" "" "default" }}
 {{- end }}
 {{- toJson $existing }}
-{{- end }}
-
-{{- /* Whether an object that lookup does not find is really new; see pace.pullFirst. */ -}}
-{{- define "pace.missingMeansNew" }}
-{{- if or (lookup "v1" "Namespace" "" "kube-system") (and .Release.IsInstall (not (.Capabilities.APIVersions.Has "apps/v1/Deployment"))) }}true{{ end }}
 {{- end }}
 
 {{- /*

@@ -18,10 +18,6 @@ spec:
         image: registry.example.com/pace/pacer:v0.3.0
         policy:
           mode: Shadow
-          # With Argo CD, the chart cannot see whether the policy is new, so it sets this only on request.
-          pullFirst: {rollouts: Always}
-        # Argo CD renders every sync as a new installation, so state whether Pace may create PullBudgets.
-        registries: true
         # Set this to true if Argo Rollouts is installed.
         argoRollouts: false
   destination:
