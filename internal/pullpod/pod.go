@@ -25,6 +25,13 @@ const Command = notRun + "/not-run"
 // Nobody is the user of these containers. The image need not have it.
 const Nobody = 65534
 
+// AnnotationRuntimeHandler on a pod makes containerd unpack its images with the snapshotter of that runtime handler.
+const AnnotationRuntimeHandler = "io.containerd.cri.runtime-handler"
+
+// UnpacksElsewhere reports whether a pod may use another snapshotter than the pods of this package. It may then fail to start after their
+// pull, because containerd can discard the layers that it has unpacked, and does not download an image that it has.
+func UnpacksElsewhere(pod *corev1.Pod) bool { return pod.Annotations[AnnotationRuntimeHandler] != "" }
+
 // New returns such a pod, without a name. It requests nothing, and meets the restricted Pod Security Standard.
 func New(images ...string) *corev1.Pod {
 	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{}, Annotations: map[string]string{}}}

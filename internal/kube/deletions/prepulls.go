@@ -11,6 +11,7 @@ import (
 	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/pullfirst"
+	"github.com/pullpace/pace/internal/pullpod"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 )
@@ -97,6 +98,8 @@ func (t *Tracker) PreviewFor(standIn core.PodID) ruleset.Preview {
 	}
 	preview := d.replacement.preview
 	switch n := t.cluster.Node(d.target.node); {
+	case pullpod.UnpacksElsewhere(preview.Pod):
+		preview.NoPrePull = "the annotation " + pullpod.AnnotationRuntimeHandler + " may select another snapshotter"
 	case n == nil:
 	case !inspect.RunsPrePulls(n.Object()):
 		preview.NoPrePull = "node " + n.Object().Name + " cannot run a pre-pull pod"

@@ -8,7 +8,7 @@ import (
 
 // wastesPrePull reports whether the held deletion of a stand-in had better pass on its quota alone. CRI-O charges a replacement with
 // imagePullPolicy Always even for an image that its node has. If the registry has that image and nothing fails, a pre-pull proves
-// little, and is not worth a second unit near the limit.
+// little. It is worth a second unit only far from a known limit, because a registry that reports no limit may still have one.
 //
 // Example: a StatefulSet has 16 pods left to replace, and 20 of 50 pulls are left. With pre-pulls, the quota would cover 10 pods.
 func (s *snapshot) wastesPrePull(standIn *pod) bool {
@@ -19,7 +19,7 @@ func (s *snapshot) wastesPrePull(standIn *pod) bool {
 	}
 	paysAgain := func(pull Pull) bool {
 		a := s.named(pull.Account)
-		return g.use(pull.Image).Always && pull.Units > 0 && !a.unlimited && plan.Headroom(s.free(a, g.Class), a.ledger.Limit()) < pull.Units
+		return g.use(pull.Image).Always && pull.Units > 0 && (a.unlimited || plan.Headroom(s.free(a, g.Class), a.ledger.Limit()) < pull.Units)
 	}
 	mayFail := func(pull Pull) bool {
 		a := s.named(pull.Account)
