@@ -10,7 +10,7 @@ import (
 )
 
 // Once one node has pulled for a rollout, its other nodes pull ahead: before their pods' turn has come. Nothing waits for these pulls,
-// so they use only what the registry has to spare.
+// so they use only what the registry has to spare. Many registries do not tell what that is, so a node also pulls just in time.
 
 const (
 	// aheadPerPod is how many nodes may pull ahead for each pod that the rollout replaces at a time. That hides a download which takes
@@ -18,9 +18,12 @@ const (
 	aheadPerPod = 8
 	// A pull is slow if it takes twice as long as the first, plus this allowance for a busy kubelet.
 	slowMargin = 10 * time.Second
+	// guessMargin is how much earlier a node pulls if the order of the pods is a guess. A wrong guess costs the seconds of a hold, and
+	// those matter only in a rollout that is quick enough for this margin to cover several pods.
+	guessMargin = 30 * time.Second
 )
 
-// Ahead limits how many nodes pull ahead for one rollout. Its zero value lets none.
+// Ahead limits how early and how many nodes pull ahead for one rollout. Its zero value lets none.
 //
 // Example: the first pull takes 20 s, and 8 further nodes may pull. They share a thin link and take 160 s, so 4 may pull next, then 2.
 type Ahead struct {
@@ -32,6 +35,39 @@ type Ahead struct {
 	hasBackedOff bool
 	// troubleAt is when a pull last failed or was slow. Pulls that began earlier say nothing about the time since.
 	troubleAt time.Time
+
+	// deletedAt has the times of the rollout's last deletions. stepTook is how long after a deletion it last asked for another in its
+	// place, or 0.
+	deletedAt []time.Time
+	stepTook  time.Duration
+}
+
+// Deleted records that the rollout has deleted a pod.
+func (a *Ahead) Deleted(now time.Time) { a.deletedAt = append(a.deletedAt, now) }
+
+// Asked records that the turn of a pod has come, in a rollout that replaces atOnce pods at a time. So one of the last atOnce deleted
+// pods has a replacement by now. The oldest of them is taken, because a step that seems too short would let nodes pull too early.
+func (a *Ahead) Asked(now time.Time, atOnce int) {
+	if oldest := len(a.deletedAt) - atOnce; oldest >= 0 && atOnce > 0 {
+		a.deletedAt = a.deletedAt[oldest:]
+		a.stepTook = now.Sub(a.deletedAt[0])
+	}
+}
+
+// Lead returns for how many of the pods that go next the nodes may pull: those whose turn is at most about one download away.
+// isGuessed says that their order is not certain, because a ReplicaSet breaks ties at random.
+//
+// Example: a download takes 20 s. If a pod is replaced every 8 s, the nodes of the next 3 pods pull. If that takes 5 minutes, or is not
+// known yet, only the next node does.
+func (a *Ahead) Lead(atOnce int, isGuessed bool) int {
+	if a.stepTook <= 0 {
+		return atOnce
+	}
+	within := a.firstTook
+	if isGuessed {
+		within += guessMargin
+	}
+	return atOnce * int(1+within/a.stepTook)
 }
 
 // Pulled records that a pre-pull of the rollout has succeeded.

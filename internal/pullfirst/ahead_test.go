@@ -102,3 +102,48 @@ func TestTheScarcestAccountLimitsThePullsToSpare(t *testing.T) {
 		}
 	}
 }
+
+func TestANodePullsAboutOneDownloadBeforeItsTurn(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		download  int
+		steps     []int // seconds from each deletion to the next turn
+		isGuessed bool
+		want      int
+	}{
+		"no step is known":                         {download: 200, want: 1},
+		"nor is the order":                         {download: 200, isGuessed: true, want: 1},
+		"a small image and a slow start":           {download: 2, steps: []int{300}, want: 1},
+		"the same in a guessed order":              {download: 2, steps: []int{300}, isGuessed: true, want: 1},
+		"a small image and a quick start":          {download: 2, steps: []int{5}, want: 1},
+		"a guessed order adds 30 s, or 6 pods":     {download: 2, steps: []int{5}, isGuessed: true, want: 7},
+		"2 steps are too short for the download":   {download: 20, steps: []int{8}, want: 3},
+		"the starts have become slow":              {download: 20, steps: []int{8, 300}, want: 1},
+		"a pause of the rollout is soon forgotten": {download: 20, steps: []int{3600, 8}, want: 3},
+	} {
+		a := pullsOf(tc.download)
+		now := time.Unix(1000, 0)
+		a.Asked(now, 1)
+		for _, step := range tc.steps {
+			a.Deleted(now)
+			now = now.Add(time.Duration(step) * time.Second)
+			a.Asked(now, 1)
+		}
+		if got := a.Lead(1, tc.isGuessed); got != tc.want {
+			t.Errorf("%s: a lead of %d pods, want %d", name, got, tc.want)
+		}
+	}
+}
+
+// Three pods are replaced at a time, a second apart, and each takes 60 s. That one turn follows another deletion by a second says nothing.
+func TestPodsThatAreReplacedSideBySideDoNotShortenTheStep(t *testing.T) {
+	t.Parallel()
+	a := pullsOf(20)
+	for _, second := range []int64{100, 101, 102, 160, 161, 162} {
+		a.Asked(time.Unix(second, 0), 3)
+		a.Deleted(time.Unix(second, 0))
+		if got := a.Lead(3, false); got != 3 {
+			t.Errorf("at %d s: a lead of %d pods, want the next 3", second, got)
+		}
+	}
+}

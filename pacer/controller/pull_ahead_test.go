@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -15,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/pullpod"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/test/shop"
@@ -23,7 +25,8 @@ import (
 // amplePulls leaves 100 units to spare: the first tenth of the limit.
 const amplePulls = 1000
 
-// steppingSet is a StatefulSet with a pod on each of the nodes a to d. The deletion of the last is held, and its node pulls.
+// steppingSet is a StatefulSet with a pod on each of the nodes a to d. The deletion of the last is held, and its node pulls. Unless a
+// test edits that, it may replace three pods at a time, so that all other nodes are within its lead.
 type steppingSet struct {
 	bench *bench
 	set   *appsv1.StatefulSet
@@ -34,6 +37,7 @@ func newSteppingSet(t *testing.T, pulls int64, edit func(*appsv1.StatefulSet, *v
 	t.Helper()
 	set, policy := shop.StatefulSet(), shop.PullFirstPolicy(v1alpha1.PullFirstAlways)
 	set.Spec.Replicas = new(int32(4))
+	set.Spec.UpdateStrategy.RollingUpdate = &appsv1.RollingUpdateStatefulSetStrategy{MaxUnavailable: new(intstr.FromInt(3))}
 	set.Status = appsv1.StatefulSetStatus{ObservedGeneration: set.Generation, CurrentRevision: "v1", UpdateRevision: "v2"}
 	if edit != nil {
 		edit(set, policy)
@@ -93,6 +97,54 @@ func TestOnceOneNodeHasPulledTheOthersPullAndTheirPodsGoWithoutAHold(t *testing.
 	}
 }
 
+func oneAtATime(s *appsv1.StatefulSet, _ *v1alpha1.PacePolicy) {
+	s.Spec.UpdateStrategy.RollingUpdate = nil
+}
+
+func TestWithASlowStartOnlyTheNextNodePulls(t *testing.T) {
+	t.Parallel()
+	s := newSteppingSet(t, amplePulls, oneAtATime)
+	b := s.bench
+	b.pullOn("d")
+	b.deletePod(s.pods[3])
+	b.wantPullers("after the first pull", "c")
+	b.pullOn("c")
+	b.mustTake(5 * time.Minute)
+	b.wantPullers("while the first replacement starts")
+	b.deletePod(s.pods[2])
+	b.takeTurns(3)
+	b.wantPullers("when the second pod has gone without a hold", "b")
+}
+
+// A download takes a minute, and a step seconds.
+func TestWithASlowImageAllNodesPullOnceAStepIsKnown(t *testing.T) {
+	t.Parallel()
+	s := newSteppingSet(t, amplePulls, oneAtATime)
+	b := s.bench
+	b.mustTake(time.Minute)
+	b.pullOn("d")
+	b.deletePod(s.pods[3])
+	b.takeTurns(3)
+	b.wantPullers("while the first replacement starts", "c")
+	s.deny(2)
+	b.takeTurns(3)
+	b.wantPullers("when the second pod's turn has come", "a", "b", "c")
+}
+
+func TestAPodWithAnotherSnapshotterGetsAProbeInsteadOfAPrePull(t *testing.T) {
+	t.Parallel()
+	agent := shop.DaemonSet()
+	agent.Spec.Template.Annotations = map[string]string{pullpod.AnnotationRuntimeHandler: "kata"}
+	pod := keptPod(agent, agent, 0, "a")
+	b := pullFirstBench(t, amplePulls, nil, agent, pod)
+	b.takeTurns(5)
+	b.wantPullers("with another snapshotter")
+	b.wantReleased("with another snapshotter", pod, "Budget")
+	if said := b.newEventsAbout(reasonNotPrePulled); len(said) != 1 || !strings.Contains(said[0], pullpod.AnnotationRuntimeHandler) {
+		t.Errorf("the Events are %q, want one that names the annotation", said)
+	}
+}
+
 func TestWhichNodesPullAhead(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {
@@ -104,7 +156,7 @@ func TestWhichNodesPullAhead(t *testing.T) {
 			p.Spec.Waves = &v1alpha1.Waves{Size: 2}
 		}, []string{"b", "c"}},
 		"pods below the partition stay": {amplePulls, func(s *appsv1.StatefulSet, _ *v1alpha1.PacePolicy) {
-			s.Spec.UpdateStrategy.RollingUpdate = &appsv1.RollingUpdateStatefulSetStrategy{Partition: new(int32(2))}
+			s.Spec.UpdateStrategy.RollingUpdate.Partition = new(int32(2))
 		}, []string{"c"}},
 		"the limit is near": {pulls: 10},
 	} {

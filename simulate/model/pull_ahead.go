@@ -21,12 +21,14 @@ func (w *parts) StepSize(id WorkloadID) int {
 	}
 }
 
-// OutdatedPods returns the Ready pods of a workload's other revisions, in the order in which its rollout would delete them now.
-func (w *World) OutdatedPods(id WorkloadID) (pods []PodID) {
+// OutdatedPods returns the first Ready pods of a workload's other revisions, in the order in which its rollout would delete them now. It
+// leaves out those whose hold has ended.
+func (w *World) OutdatedPods(id WorkloadID, most int) (pods []PodID) {
 	l := w.workloads[id]
+	stays := func(id PodID) bool { return !id.isKeptForRollout(w) || !w.kept[id].released }
 	for _, s := range l.sets {
 		if s != l.current {
-			pods = append(pods, s.nextToDelete(w, int(s.ready.count), func(PodID) bool { return true })...)
+			pods = append(pods, s.nextToDelete(w, most-len(pods), stays)...)
 		}
 	}
 	return pods

@@ -43,6 +43,7 @@ type heldRollout struct {
 	oldImages []engine.ImageUse // of the first pod that it has held
 	group     engine.Group      // of its stand-ins
 	standIns  int               // how many the engine knows
+	pulled    int               // how many have pulled since the engine was told of the group
 	lines     []standInLine
 
 	held      int             // deletions that are not released
@@ -171,6 +172,8 @@ func (d *deletions) hold(w *workload, pods []model.PodID, risk pullfirst.Risk) {
 		}
 	}
 	now := d.now()
+	r.ahead.rule.Asked(now, d.world.StepSize(w.id))
+	r.ahead.isListed = false
 	for _, id := range pods {
 		d.forgetEviction(id)
 		node := d.choose(r, id, risk)
@@ -240,6 +243,8 @@ func (d *deletions) unkept(id model.PodID) {
 		h.rollout.recheckAt = d.now() // the others may have waited for it
 	}
 	h.dropped = true
+	h.rollout.ahead.rule.Deleted(d.now())
+	h.rollout.ahead.isListed = false
 	if !h.hold.Reserves() {
 		d.dropStandIn(h)
 	}

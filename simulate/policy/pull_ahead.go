@@ -1,12 +1,14 @@
 package policy
 
 import (
+	"math"
 	"slices"
 	"time"
 
 	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/simulate/model"
+	"github.com/pullpace/pace/simulate/scenario"
 )
 
 // Once one node has pulled for a rollout, [pullfirst.Ahead] lets others pull before their pods' turn has come. Such a pull is a
@@ -15,9 +17,11 @@ import (
 // pullsAhead is what a rollout pulls ahead.
 type pullsAhead struct {
 	rule pullfirst.Ahead
-	// next has the nodes that are yet to try, in the order in which they are needed. It is filled when the first may.
+	// next has the nodes that are yet to try, in the order in which they are needed. Each step of the rollout clears isListed, so that
+	// those within the lead are added. No node is listed twice.
 	next     []aheadNode
 	isListed bool
+	listed   map[model.NodeID]bool
 	underWay []*heldDeletion
 }
 
@@ -44,7 +48,8 @@ func (d *deletions) pullAhead(r *heldRollout) {
 	}
 	queued := slices.DeleteFunc(slices.Clone(a.underWay), func(pull *heldDeletion) bool { return pull.hold.Facts.PrePull != pullfirst.InQueue })
 	places := 0
-	if step := d.world.StepSize(r.workload.id); step > 0 && r.countQueued() == len(queued) {
+	step := d.world.StepSize(r.workload.id)
+	if step > 0 && r.countQueued() == len(queued) {
 		places = d.placesAhead(r, step)
 	}
 	if places == 0 {
@@ -55,15 +60,26 @@ func (d *deletions) pullAhead(r *heldRollout) {
 		return
 	}
 	if !a.isListed {
-		a.isListed = true
-		for _, id := range d.world.OutdatedPods(r.workload.id) {
-			a.next = append(a.next, aheadNode{node: d.world.Pod(id).Node, owner: id})
-		}
+		d.listNextNodes(r, a.rule.Lead(step, r.workload.spec.Kind == scenario.Deployment))
 	}
 	for places -= len(queued); places > 0 && len(a.next) > 0; a.next = a.next[1:] {
 		if next := a.next[0]; d.mayPullAhead(r, next) {
 			d.queueAheadPull(r, next)
 			places--
+		}
+	}
+}
+
+func (d *deletions) listNextNodes(r *heldRollout, lead int) {
+	a := &r.ahead
+	a.isListed = true
+	if a.listed == nil {
+		a.listed = map[model.NodeID]bool{}
+	}
+	for _, id := range d.world.OutdatedPods(r.workload.id, lead) {
+		if node := d.world.Pod(id).Node; !a.listed[node] {
+			a.listed[node] = true
+			a.next = append(a.next, aheadNode{node: node, owner: id})
 		}
 	}
 }
@@ -149,7 +165,7 @@ func (d *deletions) noteVacated(h *heldDeletion) {
 	if !r.waitsForOldPods() || h.node == own || !d.world.Blocks(h.pod, own, 0) {
 		return
 	}
-	if pods := d.world.OutdatedPods(r.workload.id); len(pods) > 0 {
+	if pods := d.world.OutdatedPods(r.workload.id, math.MaxInt); len(pods) > 0 {
 		r.ahead.next = slices.Insert(r.ahead.next, 0, aheadNode{node: own, owner: pods[len(pods)-1]})
 	}
 }

@@ -90,6 +90,7 @@ func (d *deletions) tellStandIn(h *heldDeletion) {
 		return
 	}
 	h.hold.Facts.PrePull = pullfirst.Succeeded
+	r.pulled++
 	r.ahead.rule.Pulled(d.now(), h.releasedAt)
 	d.dropStandIn(h)
 	if h.isAhead {
@@ -122,6 +123,9 @@ func (d *deletions) dropStandIn(h *heldDeletion) {
 	r.standIns--
 	if r.standIns == 0 {
 		d.nodeNews = append(d.nodeNews, engine.Event{GroupGone: r.group.ID})
+		// In a cluster, the finished pre-pull pod keeps the group until the next node is queued, so no canary is repeated.
+		r.group.Waves.Canary = max(0, r.group.Waves.Canary-r.pulled)
+		r.pulled = 0
 	}
 }
 

@@ -29,11 +29,12 @@ func (t *Tracker) pullAhead(now time.Time, key heldKey, held []core.PodID, out *
 		t.widenDaemonSet(key, held)
 		return
 	}
+	t.timeSteps(now, key, held)
 	t.prepareForPassedPods(now, rollout)
 	if rollout.ahead.replacement != nil && !workload.CountsOf(t.cluster.Workload(key.Owner).Object).Observed {
 		return // the status does not tell yet which pods are outdated
 	}
-	pods, load := t.listOutdatedPods(key)
+	pods, load := t.listOutdatedPods(now, key)
 	warm := t.warmNodesFor(rollout, pods)
 	t.startAheadPulls(now, rollout, pods, warm, load)
 	if rollout.firstFailing() != nil || t.takesTurns(key) {
@@ -72,6 +73,43 @@ func (t *Tracker) learnFromHold(now time.Time, rollout *heldRollout, d *heldDele
 	}
 }
 
+// timeSteps tells the rule of the pods whose turn has come, and of those that have been deleted.
+func (t *Tracker) timeSteps(now time.Time, key heldKey, held []core.PodID) {
+	w := t.cluster.Workload(key.Owner)
+	stepwise, isStepwise := workload.As[workload.Stepwise](workload.AsRolledOut(w.Object, w.ReplicaSets))
+	if !isStepwise {
+		return
+	}
+	a := &t.rollouts[key].ahead
+	if a.due == nil {
+		a.due = map[core.PodID]bool{}
+	}
+	for id := range a.passing {
+		if t.isDeleted(id) {
+			a.rule.Asked(now, stepwise.StepSize())
+			a.rule.Deleted(now)
+			delete(a.due, id) // its controller had turned to another pod
+		}
+	}
+	for id := range a.due {
+		if t.isDeleted(id) {
+			a.rule.Deleted(now)
+			delete(a.due, id)
+		}
+	}
+	for _, id := range held {
+		if !a.due[id] {
+			a.rule.Asked(now, stepwise.StepSize())
+			a.due[id] = true
+		}
+	}
+}
+
+func (t *Tracker) isDeleted(id core.PodID) bool {
+	p := t.cluster.Pod(id)
+	return p == nil || p.Announced().Terminating
+}
+
 func (t *Tracker) widenDaemonSet(key heldKey, held []core.PodID) {
 	rollout := t.rollouts[key]
 	set, exists := workload.As[workload.PerNode](t.cluster.Workload(key.Owner).Object)
@@ -92,7 +130,7 @@ func (r *heldRollout) countPullingNodes() int {
 }
 
 // listOutdatedPods returns the pods for which nodes may pull ahead, in the order in which they will go, and the limits for those pulls.
-func (t *Tracker) listOutdatedPods(key heldKey) (pods []outdatedPod, load pullfirst.Load) {
+func (t *Tracker) listOutdatedPods(now time.Time, key heldKey) (pods []outdatedPod, load pullfirst.Load) {
 	rollout := t.rollouts[key]
 	w := t.cluster.Workload(key.Owner)
 	stepwise, isStepwise := workload.As[workload.Stepwise](workload.AsRolledOut(w.Object, w.ReplicaSets))
@@ -108,17 +146,23 @@ func (t *Tracker) listOutdatedPods(key heldKey) (pods []outdatedPod, load pullfi
 	if load.AtOnce == 0 || terms.Paused || rollout.overridden {
 		return nil, load
 	}
-	for id, p := range inspect.InOrder(t.runningPods(key.Owner)) {
+	running := t.runningPods(key.Owner)
+	onNode := map[core.NodeID]int{}
+	for _, p := range running {
+		onNode[p.Announced().Node]++
+	}
+	for id, p := range inspect.InOrder(running) {
 		d := rollout.deletions[id]
 		pod := p.Object()
 		if d != nil && !d.isHeld() || t.cluster.Node(p.Announced().Node) == nil || !t.isOutdated(w, pod) || !ruleset.MayBeKept(pod, w.Object) {
 			continue
 		}
 		if m := t.moveInRollout(p, rollout.ahead.replacement); t.fitsOwnNode(m) {
-			pods = append(pods, outdatedPod{object: pod, move: m})
+			outdated := workload.Outdated{Pod: pod, Age: now.Sub(pod.CreationTimestamp.Time), OnNode: onNode[p.Announced().Node]}
+			pods = append(pods, outdatedPod{Outdated: outdated, move: m})
 		}
 	}
-	slices.SortStableFunc(pods, func(a, b outdatedPod) int { return stepwise.CompareTurns(a.object, b.object) })
+	slices.SortStableFunc(pods, func(a, b outdatedPod) int { return stepwise.CompareTurns(a.Outdated, b.Outdated) })
 	return pods, load
 }
 
@@ -136,7 +180,7 @@ func (t *Tracker) warmNodesFor(rollout *heldRollout, pods []outdatedPod) func(co
 		}
 		// A kubelet that checks pull secrets must see them once. With imagePullPolicy Always, the hold's own pre-pull does that.
 		return images.hasAll(node, first.move.pulls) &&
-			(a.replacement.alwaysAsks() || !ruleset.AsksRegistry(&first.move.next.Spec, first.object, t.cluster.Node(node).Object()))
+			(a.replacement.alwaysAsks() || !ruleset.AsksRegistry(&first.move.next.Spec, first.Pod, t.cluster.Node(node).Object()))
 	}
 }
 
@@ -153,22 +197,18 @@ func (t *Tracker) markPulledPods(now time.Time, key heldKey, pods []outdatedPod,
 	for _, change := range out.Marks {
 		settled[inspect.PodID(change.Pod)] = true
 	}
-	onNode := map[core.NodeID]int{}
-	for _, p := range t.runningPods(key.Owner) {
-		onNode[p.Announced().Node]++
-	}
 	for _, p := range pods {
 		id := p.move.kept.ID()
 		mark := v1alpha1.DeletionMark{Revision: rollout.revision, Since: now.UTC().Truncate(time.Second), State: v1alpha1.DeletionPulled}
 		// Where a spread constraint lets the replacement go depends on the pods that are replaced before it.
 		spreads := slices.ContainsFunc(inspect.SeparatedPodsOf(p.move.next).Rules, inspect.PodRule.IsSpread)
-		mayLeaveSibling := onNode[p.node()] > 1 && workload.IsStateful(key.Owner, p.object) && !p.move.mayNeedOwnNode()
+		mayLeaveSibling := p.OnNode > 1 && workload.IsStateful(key.Owner, p.Pod) && !p.move.mayNeedOwnNode()
 		if !spreads && !mayLeaveSibling && !(a.findsOtherNode && t.blocksOwnNode(p.move)) {
 			mark.Pulls = inspect.Digest(a.replacement.pulls)
 			a.passing[id] = newPreparedNode(p.move.kept, target{node: p.node(), requests: p.move.requestsOn(p.node())})
 		}
 		if has := t.pulled[key.Owner][id]; !settled[id] && (has == nil || has.mark.Revision != mark.Revision || has.mark.Pulls != mark.Pulls) {
-			out.Marks = append(out.Marks, MarkChange{Pod: p.object, Mark: mark})
+			out.Marks = append(out.Marks, MarkChange{Pod: p.Pod, Mark: mark})
 		}
 		settled[id] = true
 	}
@@ -182,7 +222,7 @@ func (t *Tracker) markPulledPods(now time.Time, key heldKey, pods []outdatedPod,
 // prepareForPassedPods keeps the nodes of the pods that were deleted without a hold for their replacements.
 func (t *Tracker) prepareForPassedPods(now time.Time, rollout *heldRollout) {
 	for id, prepared := range inspect.InOrder(rollout.ahead.passing) {
-		if p := t.cluster.Pod(id); p == nil || p.Announced().Terminating {
+		if t.isDeleted(id) {
 			rollout.prepared = append(rollout.prepared, prepared)
 			rollout.releasedAt = now
 			rollout.activeAt = now

@@ -7,6 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
@@ -15,8 +16,8 @@ import (
 
 // outdatedPod is a pod whose replacement fits on its node.
 type outdatedPod struct {
-	object *corev1.Pod
-	move   move
+	workload.Outdated
+	move move
 }
 
 func (p outdatedPod) node() core.NodeID { return p.move.kept.Announced().Node }
@@ -58,7 +59,8 @@ func (t *Tracker) startAheadPulls(now time.Time, rollout *heldRollout, pods []ou
 	for _, node := range a.vacated {
 		start(node, last)
 	}
-	for _, p := range pods {
+	lead := a.rule.Lead(load.AtOnce, workload.Is[workload.Replicated](last.move.kept.Owner().Kind))
+	for _, p := range pods[:min(len(pods), lead)] {
 		start(p.node(), p)
 	}
 }
@@ -81,7 +83,7 @@ func (t *Tracker) mayPullAhead(rollout *heldRollout, id core.NodeID) bool {
 func (t *Tracker) queueAheadPull(now time.Time, rollout *heldRollout, node core.NodeID, owner outdatedPod) {
 	mark := v1alpha1.DeletionMark{Revision: rollout.revision, Since: now, Node: string(node)}
 	// At its deadline, the engine would release it without quota. It ends before that.
-	standIn := inspect.AheadStandIn(owner.object, &rollout.ahead.replacement.preview.Pod.Spec, mark, now.Add(2*releasedFor))
+	standIn := inspect.AheadStandIn(owner.Pod, &rollout.ahead.replacement.preview.Pod.Spec, mark, now.Add(2*releasedFor))
 	rollout.ahead.pulls[node] = &aheadPull{progress: pullfirst.InQueue, changedAt: now, pod: inspect.PodID(standIn), owner: owner.move.kept.ID()}
 	t.queue.AddStandIn(now, standIn)
 }

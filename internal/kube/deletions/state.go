@@ -354,6 +354,8 @@ type pullsAhead struct {
 	findsOtherNode bool
 	// passing has the pods whose deletion passes without a hold, each with the node for its replacement.
 	passing map[core.PodID]*preparedNode
+	// due has the pods that have had a hold, until they are deleted.
+	due map[core.PodID]bool
 }
 
 // aheadPull is the pull of one node. A node tries only once: after a failure, or if it drops the images again, the hold of its pod pulls.

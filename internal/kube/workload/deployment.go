@@ -59,11 +59,6 @@ func (d deployment) StepSize() int {
 	return max(int(unavailable), 1)
 }
 
-// CompareTurns puts newer pods first, as a ReplicaSet does among pods that are otherwise equal.
-func (d deployment) CompareTurns(a, b *corev1.Pod) int {
-	return b.CreationTimestamp.Compare(a.CreationTimestamp.Time)
-}
-
 func (d deployment) Counts() Counts {
 	s := &d.object.Status
 	return Counts{

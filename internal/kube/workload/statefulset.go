@@ -78,9 +78,9 @@ func (s statefulSet) StepSize() int {
 	return max(allowed, 1)
 }
 
-func (s statefulSet) CompareTurns(a, b *corev1.Pod) int {
-	ofA, _ := s.indexOf(a)
-	ofB, _ := s.indexOf(b)
+func (s statefulSet) CompareTurns(a, b Outdated) int {
+	ofA, _ := s.indexOf(a.Pod)
+	ofB, _ := s.indexOf(b.Pod)
 	return cmp.Compare(ofB, ofA)
 }
 

@@ -84,7 +84,7 @@ type Stepwise interface {
 	// or leaves that to others.
 	StepSize() int
 	// CompareTurns sorts outdated pods in the order in which they will probably go.
-	CompareTurns(a, b *corev1.Pod) int
+	CompareTurns(a, b Outdated) int
 }
 
 // PerNode is a Set with one pod on each node.
