@@ -87,10 +87,11 @@ func everRan(p *corev1.Pod) bool {
 	return ran
 }
 
-// HasWorkInProgress reports whether the main container of a pod has ever started, or an init container has begun and not succeeded. A
-// sidecar has nothing to serve before that, and the pod's successor runs the finished init containers again.
+// HasWorkInProgress reports whether a container that may be the main one has ever started, or an init container has begun and not
+// succeeded. A sidecar has nothing to serve before that, and the pod's successor runs the finished init containers again.
 func HasWorkInProgress(p *corev1.Pod) bool {
-	if p.Status.Phase == corev1.PodRunning || hasEverStarted(StatusOf(p.Status.ContainerStatuses, mainContainer(p))) {
+	works := func(s corev1.ContainerStatus) bool { return hasEverStarted(&s) && mayBeMain(p, s.Name) }
+	if p.Status.Phase == corev1.PodRunning || slices.ContainsFunc(p.Status.ContainerStatuses, works) {
 		return true
 	}
 	return slices.ContainsFunc(p.Spec.InitContainers, func(c corev1.Container) bool {
@@ -103,22 +104,14 @@ func hasEverStarted(s *corev1.ContainerStatus) bool {
 	return hasStarted(s) || (s != nil && (s.RestartCount > 0 || s.LastTerminationState.Terminated != nil))
 }
 
-// mainContainer returns the name of the container that a pod exists for: the one that kubectl would choose, unless that is the
-// proxy of a service mesh.
-func mainContainer(p *corev1.Pod) string {
+// mayBeMain reports whether a pod may exist for the sake of a container. Unless the pod names its main container, that may be any
+// but the proxy of a service mesh. The order proves nothing: a log shipper that cannot pull may stand before a worker that runs.
+func mayBeMain(p *corev1.Pod, container string) bool {
 	named := p.Annotations[defaultContainer]
 	if slices.ContainsFunc(p.Spec.Containers, func(c corev1.Container) bool { return c.Name == named }) {
-		return named
+		return container == named
 	}
-	for i := range p.Spec.Containers {
-		if name := p.Spec.Containers[i].Name; !isMeshProxy(name) {
-			return name
-		}
-	}
-	if len(p.Spec.Containers) == 0 {
-		return ""
-	}
-	return p.Spec.Containers[0].Name // a gateway has only the proxy
+	return !isMeshProxy(container) || len(p.Spec.Containers) == 1 // a gateway has only the proxy
 }
 
 // protectingAnnotation returns the name of an annotation that forbids eviction, or nothing. A value that we do not know

@@ -99,6 +99,8 @@ func (r *guardRun) addService(ctx context.Context, name string) error {
 	}
 	pod := &d.Spec.Template.Spec
 	pod.Containers = append(pod.Containers, corev1.Container{Name: "sidecar", Image: stage.Unmetered})
+	// Pace replaces a throttled pod whose sidecar runs only if it knows which container is the main one.
+	metav1.SetMetaDataAnnotation(&d.Spec.Template.ObjectMeta, "kubectl.kubernetes.io/default-container", pod.Containers[0].Name)
 	if len(r.setup.zones) > 0 {
 		spreadOverZones(d)
 	}
