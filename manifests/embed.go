@@ -61,7 +61,7 @@ const FailingHolds = "pacer-failing-holds"
 const Updates = "pacer-updates"
 
 //go:embed kustomization.yaml crd admission rbac controller failsafe samples Chart.yaml values.yaml values.schema.json templates
-//go:embed templates/*.tpl charts monitoring/podmonitors.yaml monitoring/rules.yaml monitoring/dashboard.json
+//go:embed templates/*.tpl charts monitoring/podmonitors.yaml monitoring/rules.yaml monitoring/scraper.yaml monitoring/dashboard.json
 //go:embed integrations/argo-rollouts/*.yaml components/pull-first-kube-system components/without-pacing
 var files embed.FS
 

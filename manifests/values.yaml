@@ -89,18 +89,16 @@ webhook:
 controller: {}
 failsafe: {}
 
-# Access to /metrics of the controller, which names namespaces and workloads.
+# The controller's /metrics names namespaces and workloads, so it needs HTTPS and a token with the ClusterRole pace-metrics.
 metrics:
-  # Serve it over HTTPS, and only to the readers below.
-  secure: false
-  # RBAC subjects that may read it, such as [{kind: ServiceAccount, name: prometheus, namespace: monitoring}].
+  # RBAC subjects that get this role, such as [{kind: ServiceAccount, name: prometheus, namespace: monitoring}].
   readers: []
-  # A Secret in pullpace-system whose key "token" authenticates a reader. The PodMonitor needs it if secure is true.
+  # A Secret in pullpace-system whose key "token" authenticates a reader. If it is empty, the PodMonitor gets an account of its own.
   tokenSecret: ""
 
 rbac:
-  # RBAC subjects that may read PullBudgets, whose status names the workloads and images of all namespaces.
-  # With null, every authenticated user may. With an empty list, the chart grants it to nobody.
+  # RBAC subjects that may read PullBudgets and PacePolicies, which name the workloads, images and Secrets of all namespaces.
+  # Users with the role view in the whole cluster may do so anyway.
   viewers: null
 
 monitoring:

@@ -47,7 +47,7 @@ func newBudget(s *cli.Session) *cobra.Command {
 
 // showBudgets shows the PullBudget with that name, or all if name is empty.
 func showBudgets(ctx context.Context, s *cli.Session, c client.Reader, name string, out cli.Output, spent bool) error {
-	budgets, err := cluster.Budgets(ctx, c)
+	visible, err := cluster.VisibleBudgets(ctx, c, name)
 	switch {
 	case meta.IsNoMatchError(err) && name == "": // Pace is not installed: show only where images come from
 		census, err := setup.Count(ctx, c)
@@ -61,7 +61,7 @@ func showBudgets(ctx context.Context, s *cli.Session, c client.Reader, name stri
 	case err != nil:
 		return err
 	}
-	model := view.Budgets{Items: view.Where(cluster.RowsAt(budgets, s.Env.Now()), func(row view.Budget) bool { return name == "" || row.Name == name })}
+	model := view.Budgets{Items: view.Where(cluster.RowsAt(visible.Budgets, s.Env.Now()), func(row view.Budget) bool { return name == "" || row.Name == name })}
 	if name != "" && len(model.Items) == 0 {
 		return fmt.Errorf("there is no PullBudget %q; run `%s budget` to list them", name, s.Program())
 	}
@@ -69,6 +69,9 @@ func showBudgets(ctx context.Context, s *cli.Session, c client.Reader, name stri
 		return err
 	}
 	s.WarnOfSkew(model.Controller)
+	if visible.Note != "" {
+		s.Notef("%s", visible.Note)
+	}
 	policies, _ := cluster.Policies(ctx, c) // without them the accounts are still worth a look
 	var status view.Status
 	for i := range policies {

@@ -21,16 +21,15 @@ import (
 )
 
 // keepRestrictions carries over what an operator has taken away from an existing installation, with a flag or by hand. An
-// upgrade or a change of mode must not grant a permission again, or reopen an endpoint.
+// upgrade or a change of mode must not grant a permission again.
 func (o *installOptions) keepRestrictions(ctx context.Context, c *cluster.Cluster, model *view.Install) error {
 	var controller appsv1.Deployment
 	installed, err := installation.ReadIfPresent(ctx, c.Client, v1alpha1.Namespace, cluster.ControllerName, &controller)
 	if err != nil || !installed {
 		return err
 	}
-	for _, container := range controller.Spec.Template.Spec.Containers {
-		o.override.SecureMetrics = o.override.SecureMetrics || hasFlag(container.Args, setup.ArgSecureMetrics)
-		o.override.AuthorizeBudgets = o.override.AuthorizeBudgets || hasFlag(container.Args, setup.ArgAuthorizeBudgets)
+	if err := o.keepViewers(ctx, c, model); err != nil {
+		return err
 	}
 	if !o.pullFirst.pacingGiven && cluster.WithholdsPacing(&controller) {
 		o.override.WithoutPacing = true
@@ -62,7 +61,11 @@ func (o *installOptions) keepRestrictions(ctx context.Context, c *cluster.Cluste
 			model.Notes = append(model.Notes, fmt.Sprintf("Pace still may not %s. To permit it, pass %s=false", role.purpose, role.flag))
 		}
 	}
+	return nil
+}
 
+// keepViewers leaves the binding for viewers to the operator. It only removes the group of all users, which earlier versions bound.
+func (o *installOptions) keepViewers(ctx context.Context, c *cluster.Cluster, model *view.Install) error {
 	var viewers rbacv1.ClusterRoleBinding
 	if _, err := installation.ReadIfPresent(ctx, c.Client, "", manifests.Viewers, &viewers); err != nil {
 		return err
@@ -70,14 +73,11 @@ func (o *installOptions) keepRestrictions(ctx context.Context, c *cluster.Cluste
 	isEverybody := func(s rbacv1.Subject) bool { return s.Kind == rbacv1.GroupKind && s.Name == "system:authenticated" }
 	if !slices.ContainsFunc(viewers.Subjects, isEverybody) {
 		o.override.KeepViewers = true
-		model.Notes = append(model.Notes, "the ClusterRoleBinding "+manifests.Viewers+" was restricted or deleted, and stays that way")
+		return nil
 	}
+	o.override.Viewers = slices.DeleteFunc(viewers.Subjects, isEverybody)
+	model.Notes = append(model.Notes, "the ClusterRoleBinding "+manifests.Viewers+" loses the group system:authenticated, because PullBudgets name the workloads of all namespaces. Tenants need this version of the plugin")
 	return nil
-}
-
-// hasFlag reports whether a boolean flag is set in the arguments of a container.
-func hasFlag(args []string, flag string) bool {
-	return slices.Contains(args, flag) || slices.Contains(args, flag+"=true")
 }
 
 // revokeRoles deletes the optional roles that the user leaves out, because an earlier install may have granted them.

@@ -4,16 +4,12 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
 	admissionv1 "k8s.io/api/admissionregistration/v1"
-	appsv1 "k8s.io/api/apps/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/manifests"
-	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/installation"
 )
 
@@ -57,39 +53,38 @@ func TestInstallDoesNotGrantAWithheldPermissionAgain(t *testing.T) {
 	}
 }
 
-func TestInstallDoesNotReopenWhatTenantsMayNotRead(t *testing.T) {
+func TestInstallLetsOnlyChosenViewersReadPullBudgets(t *testing.T) {
 	t.Parallel()
-	h := newHarness(t, readyDeployments())
-	h.expect(h.run("install"), ExitOK)
-	var controller appsv1.Deployment
-	var viewers rbacv1.ClusterRoleBinding
-	read := func() {
-		t.Helper()
-		if err := h.client.Get(t.Context(), client.ObjectKey{Namespace: v1alpha1.Namespace, Name: cluster.ControllerName}, &controller); err != nil {
-			t.Fatal(err)
-		}
-		if err := h.client.Get(t.Context(), client.ObjectKey{Name: manifests.Viewers}, &viewers); err != nil {
-			t.Fatal(err)
-		}
-	}
-	read()
-	wantArgs := slices.Concat(controller.Spec.Template.Spec.Containers[0].Args, []string{"--metrics-secure", "--authorize-budgets"})
-	wantSubjects := []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.GroupKind, Name: "operators"}}
-	controller.Spec.Template.Spec.Containers[0].Args = slices.Clone(wantArgs)
-	viewers.Subjects = slices.Clone(wantSubjects)
-	for _, obj := range []client.Object{&controller, &viewers} {
-		if err := h.client.Update(t.Context(), obj); err != nil {
-			t.Fatal(err)
-		}
-	}
-
-	h.expect(h.run("install", "--enforce"), ExitOK, "pace-view")
-
-	read()
-	if diff := cmp.Diff(wantArgs, controller.Spec.Template.Spec.Containers[0].Args); diff != "" {
-		t.Errorf("arguments of the controller (-want +got):\n%s", diff)
-	}
-	if diff := cmp.Diff(wantSubjects, viewers.Subjects); diff != "" {
-		t.Errorf("viewers (-want +got):\n%s", diff)
+	everybody := rbacv1.Subject{APIGroup: rbacv1.GroupName, Kind: rbacv1.GroupKind, Name: "system:authenticated"}
+	operators := rbacv1.Subject{APIGroup: rbacv1.GroupName, Kind: rbacv1.GroupKind, Name: "operators"}
+	for name, tc := range map[string]struct{ before, want []rbacv1.Subject }{
+		"nobody":                  {},
+		"everybody":               {before: []rbacv1.Subject{everybody}},
+		"operators":               {before: []rbacv1.Subject{operators}, want: []rbacv1.Subject{operators}},
+		"everybody and operators": {before: []rbacv1.Subject{everybody, operators}, want: []rbacv1.Subject{operators}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			h := newHarness(t, readyDeployments())
+			installed := func() (viewers rbacv1.ClusterRoleBinding) {
+				t.Helper()
+				h.expect(h.run("install"), ExitOK)
+				if err := h.client.Get(t.Context(), client.ObjectKey{Name: manifests.Viewers}, &viewers); err != nil {
+					t.Fatal(err)
+				}
+				return viewers
+			}
+			viewers := installed()
+			if len(viewers.Subjects) > 0 {
+				t.Errorf("a new installation binds %v", viewers.Subjects)
+			}
+			viewers.Subjects = tc.before
+			if err := h.client.Update(t.Context(), &viewers); err != nil {
+				t.Fatal(err)
+			}
+			if got := installed().Subjects; !slices.Equal(got, tc.want) {
+				t.Errorf("after an upgrade the viewers are %v, want %v", got, tc.want)
+			}
+		})
 	}
 }

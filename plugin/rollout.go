@@ -173,7 +173,7 @@ const registryWithin = 5 * time.Second
 func (o *rolloutOptions) findRegistries(ctx context.Context, c client.Client, d *appsv1.Deployment) {
 	var census setup.Census
 	census.Add(&corev1.Pod{Spec: d.Spec.Template.Spec})
-	budgets, err := cluster.Budgets(ctx, c)
+	budgets, err := cluster.FiguresOfBudgets(ctx, c)
 	_, controllerErr := cluster.ControllerOf(ctx, c)
 	if err != nil || controllerErr != nil || o.dry.On() {
 		return // the price says what is not known

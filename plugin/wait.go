@@ -145,7 +145,8 @@ func expectedPulls(budget *v1alpha1.PullBudget, account view.Budget, now time.Ti
 
 // budget returns the PullBudget that the user named, or that of Docker Hub.
 func (o *waitOptions) budget(ctx context.Context, c *cluster.Cluster) (*v1alpha1.PullBudget, error) {
-	budgets, err := cluster.Budgets(ctx, c.Client)
+	visible, err := cluster.VisibleBudgets(ctx, c.Client, o.name)
+	budgets := visible.Budgets
 	i := slices.IndexFunc(budgets, func(b v1alpha1.PullBudget) bool {
 		if o.name == "" {
 			return len(budgets) == 1 || b.Spec.Registry == "docker.io"

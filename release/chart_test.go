@@ -298,14 +298,13 @@ func TestChartRefusesMistakes(t *testing.T) {
 	t.Parallel()
 	helm := helms(t)["v4"]
 	for value, want := range map[string]string{
-		"replicas=3":                     "additional properties 'replicas' not allowed",
-		"trace=lots":                     "/trace",
-		"policy.mode=shadow":             "/policy/mode",
-		"policy.pullFirst.rollouts=true": "/policy/pullFirst/rollouts",
-		"webhook.hostNetwork=true":       "the kubelet listens on 10250",
-		"metrics.secure=true,monitoring.podMonitors=true": "needs metrics.tokenSecret",
-		"egress.httpsProxy=http://kim:secret@proxy":       "/egress/httpsProxy",
-		"egress.authorities=-----BEGIN PRIVATE KEY----":   "/egress/authorities",
+		"replicas=3":                                    "additional properties 'replicas' not allowed",
+		"trace=lots":                                    "/trace",
+		"policy.mode=shadow":                            "/policy/mode",
+		"policy.pullFirst.rollouts=true":                "/policy/pullFirst/rollouts",
+		"webhook.hostNetwork=true":                      "the kubelet listens on 10250",
+		"egress.httpsProxy=http://kim:secret@proxy":     "/egress/httpsProxy",
+		"egress.authorities=-----BEGIN PRIVATE KEY----": "/egress/authorities",
 	} {
 		out, err := exec.CommandContext(t.Context(), helm, "template", "pace", "../manifests", "--set", value).CombinedOutput()
 		if err == nil || !strings.Contains(string(out), want) {

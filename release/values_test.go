@@ -158,11 +158,19 @@ func TestChartRestrictsWhoReadsOfOtherTenants(t *testing.T) {
 	t.Parallel()
 	all := withValues(t, `
 rbac: {viewers: [{kind: Group, name: platform}]}
-metrics: {secure: true, readers: [{kind: ServiceAccount, name: prometheus, namespace: monitoring}], tokenSecret: scrape}
+metrics: {secure: false, readers: [{kind: ServiceAccount, name: prometheus, namespace: monitoring}], tokenSecret: scrape}
 monitoring: {podMonitors: true}`)
+	// `helm upgrade --reuse-values` passes secure: false, which was the default.
 	args := decoded[appsv1.Deployment](t, all, "Deployment pacer").Spec.Template.Spec.Containers[0].Args
-	if diff := cmp.Diff([]string{"controller", "--metrics-secure", "--authorize-budgets"}, args); diff != "" {
+	if diff := cmp.Diff([]string{"controller"}, args); diff != "" {
 		t.Errorf("arguments (-want +got):\n%s", diff)
+	}
+	if _, found := all["Secret pacer-scraper"]; found || strings.Contains(fmt.Sprint(all["PodMonitor pacer"]), "pacer-scraper") {
+		t.Error("the chart has a token of its own, although metrics.tokenSecret is set")
+	}
+	// Argo CD and `kubectl apply` may prune nothing, so a binding that is left out would keep its subjects.
+	if subjects := decoded[rbacv1.ClusterRoleBinding](t, withValues(t, `{}`), "ClusterRoleBinding pace-view").Subjects; len(subjects) > 0 {
+		t.Errorf("by default, pace-view is bound to %v", subjects)
 	}
 	for name, want := range map[string]string{"pace-view": "platform", "pace-metrics": "prometheus"} {
 		binding := decoded[rbacv1.ClusterRoleBinding](t, all, "ClusterRoleBinding "+name)

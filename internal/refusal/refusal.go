@@ -2,7 +2,7 @@
 // controller has suspended holds, and which holds only a person can end.
 //
 // The controller and the failsafe each publish a [Report] on their heartbeat Lease, which the webhook, the failsafe and
-// the plugin read anyway. Every authenticated user may read these Leases, so a Report names no object and quotes no error.
+// the plugin read anyway. Every authenticated user may read the failsafe's Lease, so its Report names no object and quotes no error.
 package refusal
 
 import (

@@ -6,6 +6,7 @@ namespace: pullpace-system
 resources:
 - podmonitors.yaml
 - rules.yaml
+- scraper.yaml
 configMapGenerator:
 - name: pullpace-dashboard
   files: [pullpace.json=dashboard.json]

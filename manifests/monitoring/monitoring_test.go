@@ -256,8 +256,9 @@ func TestTheFolderBuilds(t *testing.T) {
 	}
 	slices.Sort(got)
 	want := []string{
-		"pullpace-system/ConfigMap/pullpace-dashboard", "pullpace-system/PodMonitor/pacer",
+		"/ClusterRoleBinding/pacer-scraper", "pullpace-system/ConfigMap/pullpace-dashboard", "pullpace-system/PodMonitor/pacer",
 		"pullpace-system/PodMonitor/pacer-failsafe", "pullpace-system/PrometheusRule/pullpace",
+		"pullpace-system/Secret/pacer-scraper", "pullpace-system/ServiceAccount/pacer-scraper",
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("built objects (-want +got):\n%s", diff)

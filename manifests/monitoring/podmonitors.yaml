@@ -10,7 +10,13 @@ spec:
   selector:
     matchLabels: {app.kubernetes.io/name: pacer}
   podMetricsEndpoints:
-  - {port: metrics, interval: 15s, honorLabels: true}
+  - port: metrics
+    interval: 15s
+    honorLabels: true
+    scheme: https
+    tlsConfig: {insecureSkipVerify: true} # each replica signs its own certificate
+    authorization:
+      credentials: {name: pacer-scraper, key: token}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor

@@ -160,14 +160,14 @@ spec:
         runbook_url: https://github.com/pullpace/pace/blob/main/docs/alerts/PaceReleaseRefused.md
     - alert: PaceHoldStuck
       expr: |
-        max by (object_namespace, object) (pullpace_failsafe_stuck_hold) > 0
+        max(pullpace_failsafe_stuck_hold) > 0
       labels:
         severity: critical
       annotations:
-        summary: 'Pace can neither release nor replace {{ $labels.object }}.'
+        summary: 'Pace can neither release nor replace a held object.'
         description: >-
-          The API server rejects Pace's release. To end the hold, run `kubectl pace expedite {{ $labels.object }}{{ if
-          $labels.object_namespace }} -n {{ $labels.object_namespace }}{{ end }} --now --reason stuck`.
+          The API server rejects Pace's release. `kubectl pace status` names the object, and prints the command
+          that ends its hold.
         runbook_url: https://github.com/pullpace/pace/blob/main/docs/alerts/PaceHoldStuck.md
     - alert: PaceReplacementFailing
       expr: |

@@ -79,7 +79,7 @@ rules:
 - apiGroups: [authentication.k8s.io]
   resources: [tokenreviews]
   verbs: [create]
-# Whether a caller may read /metrics or /v1/budgets, with --metrics-secure or --authorize-budgets.
+# Whether a caller may read /metrics or /v1/budgets.
 # Whether a cluster-autoscaler outside kube-system is the real one.
 - apiGroups: [authorization.k8s.io]
   resources: [subjectaccessreviews]

@@ -11,21 +11,22 @@ rules:
 - apiGroups: [pullpace.dev]
   resources: [pullbudgets, pacepolicies, prepulls, pullbudgets/status, pacepolicies/status, prepulls/status]
   verbs: [get, list, watch]
+# The controller's heartbeat, which names the namespaces in which holds are suspended.
+- apiGroups: [coordination.k8s.io]
+  resources: [leases]
+  resourceNames: [pullpace-turn]
+  verbs: [get]
 ---
-# PullBudgets and PacePolicies are of the whole cluster, and a role in a namespace
-# reaches no such object: without this binding a tenant is told why a pod waits and
-# not what is left. Their status names workloads, images and Secrets of all namespaces,
-# and never what is in a Secret. If tenants must not see that, bind only your operators
-# and run the controller with --authorize-budgets; `cost` and `rollout` still work.
+# PullBudgets and PacePolicies name the workloads, images and Secrets of all namespaces, so nobody is bound
+# by default. The binding is here because `kubectl apply` prunes nothing, and must empty one that has subjects.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:
   name: pace-view
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: pace-view}
-subjects:
-- {apiGroup: rbac.authorization.k8s.io, kind: Group, name: system:authenticated}
+subjects: []
 ---
-# Bind this role to your Prometheus if the controller runs with --metrics-secure.
+# Bind this role to your Prometheus.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -68,10 +69,10 @@ metadata:
 rules:
 - apiGroups: [pullpace.dev]
   resources: [pullbudgets, pacepolicies]
-  verbs: [create, update, patch, delete, deletecollection]
+  verbs: [get, list, watch, create, update, patch, delete, deletecollection]
 ---
 # Whoever has an account may see whether the controller and the failsafe are alive, so that the plugin
-# does not promise a tenant what nobody keeps.
+# does not promise a tenant what nobody keeps. The summary also has the figures of the PullBudgets.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -80,7 +81,7 @@ metadata:
 rules:
 - apiGroups: [coordination.k8s.io]
   resources: [leases]
-  resourceNames: [pullpace-turn, pullpace-failsafe]
+  resourceNames: [pullpace-summary, pullpace-failsafe]
   verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1

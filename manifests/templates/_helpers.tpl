@@ -104,12 +104,6 @@ it. Without a delete policy, Helm would delete an existing object first.
 {{- with $values.trace }}
 {{- $_ := set $container "args" (append $container.args (printf "--trace=%s" .)) }}
 {{- end }}
-{{- if dig "metrics" "secure" false $values.AsMap }}
-{{- $_ := set $container "args" (append $container.args "--metrics-secure") }}
-{{- end }}
-{{- if kindIs "slice" (dig "rbac" "viewers" "" $values.AsMap) }}
-{{- $_ := set $container "args" (append $container.args "--authorize-budgets") }}
-{{- end }}
 {{- $port := dig "webhook" "port" 10250 $values.AsMap | int }}
 {{- range $container.ports }}
 {{- if and (eq .name "webhook") (ne (int .containerPort) $port) }}

@@ -8,6 +8,12 @@
 {{- end }}
 {{- end }}
 {{- end }}
+{{- $tokenSecret := dig "metrics" "tokenSecret" "" $.Values.AsMap }}
+{{- if and .podMonitors (not $tokenSecret) }}
+{{- range splitList "\n---\n" ($.Files.Get "monitoring/scraper.yaml") }}
+{{- $objects = append $objects (fromYaml .) }}
+{{- end }}
+{{- end }}
 {{- if .dashboard }}
 {{- $metadata := dict "name" "pullpace-dashboard" "labels" (dict "grafana_dashboard" "1") }}
 {{- $data := dict "pullpace.json" ($.Files.Get "monitoring/dashboard.json") }}
@@ -15,15 +21,12 @@
 {{- end }}
 {{- $labels := merge (include "pace.labels" $ | fromYaml) (.labels | default dict) }}
 {{- range $objects }}
-{{- if and (eq .kind "PodMonitor") (eq .metadata.name "pacer") (dig "metrics" "secure" false $.Values.AsMap) }}
-{{- $secret := required "monitoring.podMonitors with metrics.secure needs metrics.tokenSecret" $.Values.metrics.tokenSecret }}
-{{- $endpoint := first .spec.podMetricsEndpoints }}
-{{- $_ := set $endpoint "scheme" "https" }}
-{{- /* The certificate is self-signed. */}}
-{{- $_ := set $endpoint "tlsConfig" (dict "insecureSkipVerify" true) }}
-{{- $_ := set $endpoint "authorization" (dict "credentials" (dict "name" $secret "key" "token")) }}
+{{- if and (eq .kind "PodMonitor") (eq .metadata.name "pacer") $tokenSecret }}
+{{- $_ := set (first .spec.podMetricsEndpoints).authorization.credentials "name" $tokenSecret }}
 {{- end }}
+{{- if ne .kind "ClusterRoleBinding" }}
 {{- $_ := set .metadata "namespace" "pullpace-system" }}
+{{- end }}
 {{- include "pace.addMetadata" (dict "object" . "field" "labels" "add" $labels) }}
 ---
 {{ toYaml . }}

@@ -178,6 +178,7 @@ func newTurn(c turnConfig) *turn {
 	rights := &rights{client: c.client}
 	explainer := status.NewExplainer(c.client, c.events, c.clock)
 	orders := status.NewOrders(c.events, tracker.BudgetsOf)
+	books := status.NewBooks(c.client, orders, c.prover)
 	announcer := &announcer{client: c.client, events: c.events, tracker: tracker, crowdedAt: map[workload.Owner]time.Time{}, warnedAt: map[core.GroupID]time.Time{}}
 	suspensions := newSuspensions(c.client, c.events, c.metrics)
 	restorer := newRestorer(c.client, c.events, c.price, suspensions)
@@ -206,7 +207,8 @@ func newTurn(c turnConfig) *turn {
 		registries: &registries{client: c.client, logins: c.logins},
 		steps: &rolloutSteps{client: c.client, events: c.events, questions: argo.NewQuestions(c.clock, feed.wake), objects: objects,
 			engines: engines, explainer: explainer, patchedAt: map[rolloutPatch]time.Time{}},
-		books: status.NewBooks(c.client, orders, c.prover), orders: orders, explainer: explainer,
+		publisher: &status.Publisher{Client: c.client, Books: books, Namespace: c.Namespace, Version: c.Version},
+		books:     books, orders: orders, explainer: explainer,
 		alarms: status.NewAlarms(c.client, c.events, c.metrics), budgets: &status.Budgets{Client: c.client, Authorize: c.AuthorizeBudgets}, risks: &risks{},
 		obstacles: &obstacles{announcer: announcer, toldAt: map[workloadObstacle]time.Time{}},
 		heart:     &heartbeat.Writer{Client: c.client, Live: c.live, Lease: heartbeatKey(c.Namespace), Identity: c.Identity, Version: c.Version},

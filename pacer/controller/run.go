@@ -173,7 +173,9 @@ type Options struct {
 }
 
 // Defaults returns the options of a replica in its own cluster.
-func Defaults() Options { return Options{LeaderElect: true}.withDefaults() }
+func Defaults() Options {
+	return Options{LeaderElect: true, MetricsSecure: true, AuthorizeBudgets: true}.withDefaults()
+}
 
 func (o Options) withDefaults() Options {
 	o.Namespace = cmp.Or(o.Namespace, v1alpha1.Namespace)

@@ -78,6 +78,8 @@ type turn struct {
 	// These report.
 	decisions     decisionLog
 	books         *status.Books
+	publisher     *status.Publisher
+	publisher     *status.Publisher
 	orders        *status.Orders
 	explainer     *status.Explainer
 	alarms        *status.Alarms
@@ -247,6 +249,10 @@ func (t *turn) take(ctx context.Context) (time.Time, error) {
 	t.metrics.TurnDone(t.clock.Now(), t.clock.Since(began))
 	if err := t.heart.Beat(ctx, t.clock.Now()); err != nil {
 		return now.Add(time.Second), err
+	}
+	known := &status.Turn{Budgets: t.objects.budgets, Policies: t.objects.policies, Invalid: t.objects.rules.Invalid()}
+	if err := t.publisher.Publish(ctx, t.clock.Now(), known); err != nil {
+		log.FromContext(ctx).Error(err, "summary for tenants not published") // no hold depends on it
 	}
 	next := d.NextTurn(now, released > 0, func(p engine.Probe) bool { return t.prober.Busy(p.Account, now) })
 	return quota.Earlier(quota.Earlier(next, held.RecheckAt), now.Add(engine.TurnIdle)), nil

@@ -187,13 +187,11 @@ func quote(err error) string {
 // reportStuck shows the holds that only a person can end, in the metrics and on the failsafe's heartbeat.
 func (f *Failsafe) reportStuck(held []client.Object) {
 	var report refusal.Report
-	var series []stuckSeries
 	for _, o := range held {
-		if hold := f.troubled[o.GetUID()]; hold != nil && hold.stuck && len(series) < maxStuckReported {
+		if hold := f.troubled[o.GetUID()]; hold != nil && hold.stuck && len(report.Stuck) < maxStuckReported {
 			report.Stuck = append(report.Stuck, o.GetUID())
-			series = append(series, stuckSeries{namespace: o.GetNamespace(), object: gate.Name(o)})
 		}
 	}
-	f.metrics.showStuck(series)
+	f.metrics.stuck.Set(float64(len(report.Stuck)))
 	f.beat.Refusals = report.String()
 }

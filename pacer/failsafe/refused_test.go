@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
-	"github.com/prometheus/client_golang/prometheus"
 	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -76,11 +75,7 @@ func (b *bench) reportedStuck() []types.UID {
 	return refusal.Parse(lease.Annotations[refusal.Annotation]).Stuck
 }
 
-func (b *bench) stuckSeries() int {
-	series := make(chan prometheus.Metric, maxStuckSeries)
-	b.f.metrics.stuck.Collect(series)
-	return len(series)
-}
+func (b *bench) stuckGauge() int { return int(valueOf(b.t, b.f.metrics.stuck)) }
 
 // eventsWith returns the Events since the last call that have this reason.
 func (b *bench) eventsWith(reason string) (found []string) {
@@ -215,12 +210,12 @@ func TestAStuckHoldIsReportedWithItsCommandUntilItEnds(t *testing.T) {
 			if got := b.eventsWith(reasonStuck); len(got) != 1 || !strings.Contains(got[0], command) {
 				t.Errorf("Events %q, want one with %q", got, command)
 			}
-			if !slices.Equal(b.reportedStuck(), []types.UID{held.GetUID()}) || b.stuckSeries() != 1 {
+			if !slices.Equal(b.reportedStuck(), []types.UID{held.GetUID()}) || b.stuckGauge() != 1 {
 				t.Errorf("%v are reported as stuck, want it and its metric", b.reportedStuck())
 			}
 			b.refuse = func(string) bool { return false }
 			b.pass(time.Minute, true)
-			if len(b.marked()) != 1 || len(b.reportedStuck())+b.stuckSeries() > 0 {
+			if len(b.marked()) != 1 || len(b.reportedStuck())+b.stuckGauge() > 0 {
 				t.Errorf("released %v and stuck %v after the policy is gone", b.marked(), b.reportedStuck())
 			}
 		})

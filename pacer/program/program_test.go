@@ -44,3 +44,12 @@ func TestAProbeAsksTheAPIServerThroughTheProxyOfItsKubeconfig(t *testing.T) {
 		t.Errorf("it asked nobody: %v", err)
 	}
 }
+
+func TestTheControllerAsksWhoReadsNamesByDefault(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{"metrics-secure", "authorize-budgets"} {
+		if on, err := newController(environment{}).Flags().GetBool(name); err != nil || !on {
+			t.Errorf("--%s is %t (%v), want true", name, on, err)
+		}
+	}
+}

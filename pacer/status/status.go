@@ -1,5 +1,5 @@
 // Package status tells people what a turn of the controller knew and decided: in the statuses of PullBudgets and
-// PacePolicies, in conditions and Events on held objects, and at /v1/budgets.
+// PacePolicies, in conditions and Events on held objects, at /v1/budgets, and in a summary for tenants.
 //
 // It decides nothing and lets nothing go. It knows only the [Turn] that it is given.
 package status

@@ -33,6 +33,11 @@ const (
 // ControllerOf reads whether the controller is installed and when it last completed a turn.
 func ControllerOf(ctx context.Context, c client.Reader) (known view.Controller, err error) {
 	lease, d, err := readPart(ctx, c, v1alpha1.Heartbeat, ControllerName)
+	if apierrors.IsForbidden(err) { // the heartbeat names namespaces, so tenants go by the summary
+		if summary, deployment, unread := readPart(ctx, c, v1alpha1.SummaryLease, ControllerName); unread == nil && summary.Name != "" {
+			lease, d, err = summary, deployment, nil
+		}
+	}
 	known.Installed, known.Version = lease.Name != "" || d != nil, lease.Annotations[v1alpha1.AnnotationVersion]
 	known.Heartbeat = ptr.Deref(lease.Spec.RenewTime, metav1.MicroTime{}).Time
 	if d != nil {

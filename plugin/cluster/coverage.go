@@ -47,13 +47,14 @@ func CoverageOf(ctx context.Context, c client.Reader, object client.Object) (*pu
 	if !workload.DeletesBeforeCreating(object) && !workload.UpdatesOnDelete(object) {
 		return nil, nil
 	}
-	policies, err := Policies(ctx, c)
-	if err != nil {
-		return nil, err
-	}
 	var namespace corev1.Namespace
 	if err := c.Get(ctx, client.ObjectKey{Name: object.GetNamespace()}, &namespace); err != nil {
 		return nil, fmt.Errorf("reading namespace %s: %w", object.GetNamespace(), err)
+	}
+	template, _ := workload.TemplateOf(object)
+	policies, err := VisiblePolicies(ctx, c, namespace.Labels, template.Labels)
+	if err != nil {
+		return nil, err
 	}
 	rules, _ := ruleset.NewRules(nil, policies) // the controller leaves invalid policies out too
 	w, _ := rules.Installed(InstallationOf(ctx, c)).Coverage(object, &namespace)

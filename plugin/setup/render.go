@@ -70,15 +70,9 @@ type Override struct {
 	WithoutPrePulls   bool   // leaves out the right to create pre-pull pods
 	WithoutSelectors  bool   // leaves out the permission to list Services and PodDisruptionBudgets
 	KeepViewers       bool   // leaves out the binding for viewers, so that the one in the cluster stays as it is
-	SecureMetrics     bool   // adds ArgSecureMetrics
-	AuthorizeBudgets  bool   // adds ArgAuthorizeBudgets
-}
 
-// Arguments with which the controller restricts who may read its endpoints.
-const (
-	ArgSecureMetrics    = "--metrics-secure"
-	ArgAuthorizeBudgets = "--authorize-budgets"
-)
+	Viewers []rbacv1.Subject // the subjects of that binding
+}
 
 // omits reports whether an object of the manifests is left out.
 func (o Override) omits(src Source, obj *unstructured.Unstructured) bool {
@@ -139,6 +133,9 @@ func Render(src Source, o Override) ([]*unstructured.Unstructured, error) {
 	version = strings.TrimRight(version[:min(len(version), 63)], "-_.")
 	for _, obj := range objects {
 		label(obj, LabelVersion, version)
+		if obj.GetKind() == "ClusterRoleBinding" && obj.GetName() == src.Viewers {
+			obj.Object["subjects"] = subjectsOf(o.Viewers)
+		}
 		if obj.GetKind() == "Deployment" {
 			pods := &unstructured.Unstructured{Object: obj.Object["spec"].(map[string]any)["template"].(map[string]any)}
 			label(pods, LabelVersion, version)
@@ -155,6 +152,15 @@ func Render(src Source, o Override) ([]*unstructured.Unstructured, error) {
 		err = src.applyComponent(manifests.WithoutPacingFile, objects)
 	}
 	return objects, err
+}
+
+// subjectsOf never returns nil, because only an empty list replaces subjects that another field manager wrote.
+func subjectsOf(subjects []rbacv1.Subject) []any {
+	list := []any{}
+	for _, s := range subjects {
+		list = append(list, map[string]any{"apiGroup": s.APIGroup, "kind": s.Kind, "namespace": s.Namespace, "name": s.Name})
+	}
+	return list
 }
 
 func (s Source) read(files []string) (objects []*unstructured.Unstructured, err error) {
@@ -187,12 +193,6 @@ func (o Override) changePods(pods *unstructured.Unstructured, image string, cont
 	container["image"] = image
 	if controller && o.Trace != "" {
 		container["args"] = append(container["args"].([]any), "--trace="+o.Trace)
-	}
-	if controller && o.SecureMetrics {
-		container["args"] = append(container["args"].([]any), ArgSecureMetrics)
-	}
-	if controller && o.AuthorizeBudgets {
-		container["args"] = append(container["args"].([]any), ArgAuthorizeBudgets)
 	}
 	if controller && o.Egress != (Egress{}) { // pods read the ConfigMap when they start: a new hash makes new pods
 		sum := sha256.Sum256([]byte(o.Egress.HTTPSProxy + "\n" + o.Egress.NoProxy + "\n" + o.Egress.Authorities))

@@ -29,9 +29,6 @@ import (
 // interval is the time between two scrapes.
 const interval = 2 * time.Second
 
-// port is where pods serve their metrics.
-const port = "8080"
-
 // recorder scrapes all pods of Pace, as Prometheus does.
 type recorder struct {
 	lab       *stage.Lab
@@ -87,7 +84,7 @@ func (r *recorder) scrape(ctx context.Context) error {
 			continue
 		}
 		ctx, stop := context.WithTimeout(ctx, interval)
-		body, err := r.lab.Cluster.Client().CoreV1().Pods(p.Namespace).ProxyGet("http", p.Name, port, "metrics", nil).DoRaw(ctx)
+		body, err := r.lab.Scrape(ctx, p)
 		stop()
 		if err != nil {
 			continue

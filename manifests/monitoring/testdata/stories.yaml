@@ -134,11 +134,10 @@ stories:
   interval: 1m
   only: [PaceHoldStuck]
   series:
-  - {series: 'pullpace_failsafe_stuck_hold{object_namespace="shop",object="pod/debug",pod="pacer-failsafe-1"}', values: '_x5 1x10 stale'}
-  - {series: 'pullpace_failsafe_stuck_hold{object="node/worker",pod="pacer-failsafe-1"}', values: '_x5 1x10 stale'}
+  - {series: 'pullpace_failsafe_stuck_hold{pod="pacer-failsafe-1"}', values: '0x4 2x10 0x10'}
   at:
     3m: {}
-    7m: {PaceHoldStuck: [{object: node/worker}, {object_namespace: shop, object: pod/debug}]}
+    7m: {PaceHoldStuck: [{}]}
     20m: {}
 - name: a rollout to a missing tag keeps its old pods until it is rolled back
   interval: 1m

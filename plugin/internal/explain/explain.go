@@ -11,6 +11,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	eventsv1 "k8s.io/api/events/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -62,7 +63,7 @@ func Target(ctx context.Context, s *cli.Session, c *cluster.Cluster, t cluster.T
 	if err != nil {
 		return nil, nil, err
 	}
-	budgets, _ := cluster.Budgets(ctx, c.Client) // addAccounts reports this error
+	budgets, _ := cluster.Budgets(ctx, c.Client) // without them, the conditions of the pods give the reason
 	e := &Explainer{Explanation: view.Explanation{Object: t.String(), Namespace: obj.GetNamespace()}, s: s, c: c.Client, objects: inventory.New(c), target: t, reasons: holds.NewReasons(budgets)}
 	return obj, e, e.explain(ctx, obj)
 }
@@ -287,7 +288,7 @@ func (e *Explainer) addClues(ctx context.Context, obj client.Object) error {
 		return nil
 	}
 	pods, err := cluster.HeldPods(ctx, e.c, e.Namespace)
-	budgets, _ := cluster.Budgets(ctx, e.c) // addAccounts reports this error
+	budgets, _ := cluster.FiguresOfBudgets(ctx, e.c) // addAccounts reports this error
 	controller, unread := cluster.ControllerOf(ctx, e.c)
 	now := e.s.Env.Now()
 	clues := holds.Clues{Groups: cluster.Groups(pods), Budgets: budgets, Now: now, ControllerDown: unread == nil && !controller.Alive(now)}
@@ -302,7 +303,7 @@ func (e *Explainer) addClues(ctx context.Context, obj client.Object) error {
 func accountsFor(ctx context.Context, c client.Reader, obj client.Object, now time.Time) ([]view.Budget, error) {
 	pods := cmp.Or(workload.PodsIn(obj), &corev1.PodSpec{})
 	namesNoImage := len(inspect.Pulls(pods)) == 0
-	budgets, err := cluster.Budgets(ctx, c)
+	budgets, err := cluster.FiguresOfBudgets(ctx, c)
 	counts := func(b v1alpha1.PullBudget) bool {
 		return namesNoImage || ruleset.CoversPod(&b, obj.GetNamespace(), pods)
 	}
@@ -421,6 +422,12 @@ func (e *Explainer) addShadowHold(ctx context.Context, _ client.Object) error {
 		return nil
 	}
 	policies, err := cluster.Policies(ctx, e.c)
+	if apierrors.IsForbidden(err) { // nothing is missing unless a policy is in Shadow mode
+		visible, unread := cluster.VisiblePolicies(ctx, e.c)
+		if unread == nil && !slices.ContainsFunc(visible, func(p v1alpha1.PacePolicy) bool { return p.Spec.Mode == v1alpha1.Shadow }) {
+			return nil
+		}
+	}
 	for _, p := range policies {
 		if p.Status.Shadow == nil || p.Spec.Mode != v1alpha1.Shadow {
 			continue

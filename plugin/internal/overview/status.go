@@ -62,17 +62,20 @@ func ReadStatus(ctx context.Context, s *cli.Session, c client.Reader, own string
 		}
 		return cluster.Blocked(ctx, c, namespace, budgets)
 	}
+	visiblePolicies := func(ctx context.Context, c client.Reader) ([]v1alpha1.PacePolicy, error) {
+		return cluster.VisiblePolicies(ctx, c)
+	}
 	controllerRead := true
 	for _, part := range []struct {
 		name string
 		read func(context.Context, client.Reader) error
 	}{
 		{"controller", readInto(&model.Controller, cluster.ControllerOf)}, {"failsafe", readInto(&model.Failsafe, cluster.FailsafeOf)},
-		{"webhook", readInto(&model.Webhook, hasWebhook)}, {"policies", readInto(&policies, cluster.Policies)}, {"namespaces", readInto(&model.Namespaces, inventory.OptedInNamespaces)},
+		{"webhook", readInto(&model.Webhook, hasWebhook)}, {"policies", readInto(&policies, visiblePolicies)}, {"namespaces", readInto(&model.Namespaces, inventory.OptedInNamespaces)},
 		{"held pods", readInto(&pods, allOrOwn(own, cluster.HeldPods))},
 		{"held rollouts", readInto(&steps, allOrOwn(own, cluster.HeldSteps))}, {"held nodes", readInto(&model.HeldNodes, cluster.HeldNodes)},
 		{"suspended holds", readInto(&model.Suspended, cluster.Suspensions)}, {"stuck holds", readInto(&model.Stuck, allOrOwn(own, cluster.StuckHolds))},
-		{"accounts", readInto(&budgets, cluster.Budgets)},
+		{"accounts", readInto(&budgets, cluster.FiguresOfBudgets)},
 		{"blocked workloads", readInto(&model.Blocked, allOrOwn(own, blocked))}, // after the accounts, which tell of outages
 	} {
 		err := part.read(ctx, c)

@@ -121,7 +121,7 @@ func unpacedByPullSecrets(ctx context.Context, c client.Reader, d *appsv1.Deploy
 	if !unpaced {
 		return nil
 	}
-	budgets, _ := cluster.Budgets(ctx, c) // without them the price still says that nothing paces the image
+	budgets, _ := cluster.FiguresOfBudgets(ctx, c) // without them the price still says that nothing paces the image
 	template := withServiceAccountSecrets(ctx, c, d)
 	for i := range budgets {
 		if secrets := ruleset.ExcludingSecrets(&budgets[i], core.DockerHub, d.Namespace, &template.Spec); len(secrets) > 0 {

@@ -63,7 +63,7 @@ func (r *Reader) WatchNodes(ctx context.Context) (err error) {
 	return nil
 }
 
-// Refresh takes the time and the nodes for the next tree, and polls what is not watched. A user who may not read PullBudgets sees no quota.
+// Refresh takes the time and the nodes for the next tree, and polls what is not watched.
 func (r *Reader) Refresh(ctx context.Context) {
 	r.now = r.s.Env.Now()
 	r.builder.SetNodes(informer.Items[corev1.Node](r.nodes))
@@ -71,7 +71,7 @@ func (r *Reader) Refresh(ctx context.Context) {
 		return
 	}
 	r.polledAt = r.now
-	if budgets, err := cluster.Budgets(ctx, r.c.Client); err == nil {
+	if budgets, err := cluster.FiguresOfBudgets(ctx, r.c.Client); err == nil {
 		r.budgets = budgets
 		r.reasons = holds.NewReasons(budgets)
 	}

@@ -12,6 +12,8 @@ import (
 	dto "github.com/prometheus/client_model/go"
 	"github.com/prometheus/common/expfmt"
 	"github.com/prometheus/common/model"
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/test/e2e/stage"
@@ -51,7 +53,7 @@ func Look(ctx context.Context, l *stage.Lab) (Cost, error) {
 func LookAt(ctx context.Context, l *stage.Lab, replicas ...string) (Cost, error) {
 	c := Cost{At: time.Now(), Methods: map[string]float64{}, Turn: Histogram{}}
 	for _, name := range replicas {
-		all, err := metrics(ctx, l, fmt.Sprintf("/api/v1/namespaces/%s/pods/%s:8080/proxy/metrics", v1alpha1.Namespace, name))
+		all, err := metrics(ctx, l, name)
 		if err != nil {
 			return c, err
 		}
@@ -88,15 +90,19 @@ func label(m *dto.Metric, name string) string {
 	return ""
 }
 
-func metrics(ctx context.Context, l *stage.Lab, path string) (map[string]*dto.MetricFamily, error) {
-	text, err := l.Cluster.Client().Discovery().RESTClient().Get().AbsPath(path).DoRaw(ctx)
+func metrics(ctx context.Context, l *stage.Lab, name string) (map[string]*dto.MetricFamily, error) {
+	var pod corev1.Pod
+	if err := l.Client.Get(ctx, client.ObjectKey{Namespace: v1alpha1.Namespace, Name: name}, &pod); err != nil {
+		return nil, fmt.Errorf("reading pod %s: %w", name, err)
+	}
+	text, err := l.Scrape(ctx, &pod)
 	if err != nil {
 		return nil, fmt.Errorf("asking for metrics: %w", err)
 	}
 	parser := expfmt.NewTextParser(model.UTF8Validation)
 	all, err := parser.TextToMetricFamilies(bytes.NewReader(text))
 	if err != nil {
-		return nil, fmt.Errorf("reading metrics of %s: %w", path, err)
+		return nil, fmt.Errorf("reading metrics of %s: %w", name, err)
 	}
 	return all, nil
 }

@@ -32,8 +32,7 @@ func (a argoStage) bypassCounts(ctx context.Context) (bypasses, error) {
 	}
 	sum := bypasses{}
 	for _, pod := range pods.Items {
-		text, err := a.Cluster.Client().CoreV1().RESTClient().Get().Namespace(v1alpha1.Namespace).Resource("pods").
-			Name(pod.Name + ":8080").SubResource("proxy").Suffix("metrics").Do(ctx).Raw()
+		text, err := a.Scrape(ctx, &pod)
 		if err != nil {
 			return nil, fmt.Errorf("reading metrics: %w", err)
 		}

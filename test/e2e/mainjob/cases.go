@@ -213,6 +213,7 @@ func upgradePlans() []stage.Plan {
 		),
 		emptyCluster(2).Alone("it upgrades Pace",
 			stage.UpgradeCase("from-"+released+"-with-helm", released, spentWithoutBudget(), upgradedWithItsPolicy).Nightly(),
+			stage.UpgradeCase("from-"+released+"-with-kubectl", released, spentWithoutBudget(), upgradedWithKubectl).Nightly(),
 			stage.UpgradeCase("from-"+released+"-with-node-holds", released, stage.Options{NoBudget: true}, keepsNodeHolds).Nightly(),
 		),
 	)

@@ -150,8 +150,29 @@ func upgradedWithItsPolicy(ctx context.Context, s *stage.Stage, earlier ground.E
 	})
 }
 
+// upgradedWithKubectl upgrades plain manifests with a client-side `kubectl apply`, which prunes nothing.
+func upgradedWithKubectl(ctx context.Context, s *stage.Stage, earlier ground.Earlier, _ *suite.Report) error {
+	return thenUninstall(ctx, s, func(chart string) error {
+		apply := func(folder, image string) error {
+			built := s.Kubectl(ctx, "kustomize", folder)
+			if err := built.Tells(0, "ghcr.io/pullpace/pacer:dev"); err != nil {
+				return err
+			}
+			return errors.Join(s.Ground.Apply(ctx, strings.ReplaceAll(built.Stdout, "ghcr.io/pullpace/pacer:dev", image)),
+				s.Kubectl(ctx, "rollout", "status", "deployment", "-n", v1alpha1.Namespace).Tells(0))
+		}
+		if err := apply(earlier.Chart, earlier.Image); err != nil {
+			return err
+		}
+		if err := s.Ground.Apply(ctx, "{apiVersion: pullpace.dev/v1alpha1, kind: PacePolicy, metadata: {name: default}, spec: {mode: Enforce}}"); err != nil {
+			return err
+		}
+		return upgradeLosesNothing(ctx, s, func() error { return apply(chart, s.Ground.Image()) })
+	})
+}
+
 // upgradeLosesNothing edits the policy by hand, has pods wait, and runs the steps of an upgrade. After each step the
-// policy must be the same and the pods must still wait. In the end they must start without a 429.
+// policy must be the same and the pods must still wait. In the end no other tenant may find them, and they must start without a 429.
 func upgradeLosesNothing(ctx context.Context, s *stage.Stage, steps ...func() error) error {
 	const edit = `{"spec":{"mode":"Enforce","maxHold":"3h","placement":{"rebalance":false}}}`
 	if err := s.Kubectl(ctx, "patch", "pacepolicy", "default", "--type=merge", "-p", edit).Tells(0); err != nil {
@@ -176,6 +197,9 @@ func upgradeLosesNothing(ctx context.Context, s *stage.Stage, steps ...func() er
 		if held := stage.Count(pods, stage.Held); err != nil || held != stage.Nodes {
 			return errors.Join(err, fmt.Errorf("%d of %d pods still wait after step %d", held, stage.Nodes, i+1))
 		}
+	}
+	if err := s.CheckNamesHidden(ctx, "waits"); err != nil {
+		return err
 	}
 	s.Host.SetLimit(0, 10*stage.Limit)
 	return errors.Join(s.Await(ctx, "waits"), s.CheckNoneRefused(), checkCannotChangeJobs(ctx, s))

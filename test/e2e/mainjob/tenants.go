@@ -109,7 +109,7 @@ func tenants(ctx context.Context, s *stage.Stage, _ *suite.Report) (err error) {
 		return err
 	}
 	held := pods[slices.IndexFunc(pods, func(p corev1.Pod) bool { return stage.Held(&p) })].Name
-	if err := errors.Join(checkPrice(ctx, tenant), checkExplained(ctx, reader, held)); err != nil {
+	if err := errors.Join(checkPrice(ctx, tenant), checkExplained(ctx, reader, held), checkFigures(ctx, reader), s.CheckNamesHidden(ctx, "app")); err != nil {
 		return err
 	}
 	if err := giveOrders(ctx, tenant, reader, held); err != nil {
@@ -164,6 +164,24 @@ func checkExplained(ctx context.Context, a account, pod string) error {
 	return errors.Join(err, a.says(ctx, 1, []string{"cannot patch"}, "pace", "pause", "deploy/app", "--reason", "curious"))
 }
 
+// checkFigures returns an error unless a reader gets the limit of the account, and the number of held pods.
+func checkFigures(ctx context.Context, a account) error {
+	return stage.Poll(ctx, "the figures of the account", func(ctx context.Context) (bool, string, error) {
+		row, err := a.budget(ctx)
+		return row.Limit != nil && *row.Limit == stage.Limit && row.Held == stage.Nodes, v1alpha1.Mark(row), err
+	})
+}
+
+// budget returns what `budget` tells the account about the stage's PullBudget.
+func (a account) budget(ctx context.Context) (view.Budget, error) {
+	out := a.run(ctx, "pace", "budget", a.Name, "-o", "json")
+	var budgets view.Budgets
+	if err := json.Unmarshal([]byte(out.Stdout), &budgets); err != nil || len(budgets.Items) != 1 {
+		return view.Budget{}, errors.Join(fmt.Errorf("as %s, want one account: %s", a.name, out), err)
+	}
+	return budgets.Items[0], nil
+}
+
 // giveOrders gives every kind of order. It returns an error unless Pace names the real account
 // everywhere, even if the order names somebody else.
 func giveOrders(ctx context.Context, tenant, reader account, pod string) error {
@@ -173,7 +191,7 @@ func giveOrders(ctx context.Context, tenant, reader account, pod string) error {
 		tenant.says(ctx, 0, nil, "annotate", "deploy/app", "--overwrite", forged),
 		tenant.says(ctx, 0, []string{"resumed"}, "pace", "resume", "deploy/app", "--reason", "it does not"),
 		tenant.says(ctx, 0, []string{"released"}, "pace", "release", "pod/"+pod, "--now", "--reason", "customers wait"),
-		tenant.says(ctx, 1, []string{"cannot patch pullbudgets"}, "pace", "pause", "budget/"+tenant.Name, "--reason", "mine"),
+		tenant.says(ctx, 1, []string{"cannot get pullbudgets"}, "pace", "pause", "budget/"+tenant.Name, "--reason", "mine"),
 	)
 	if err != nil {
 		return err

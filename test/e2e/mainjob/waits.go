@@ -30,9 +30,10 @@ func waitsForPulls(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	if err := errors.Join(s.Deploy(ctx, "app", stage.Nodes), s.Await(ctx, "app")); err != nil {
 		return err
 	}
-	// The reader sees only the status, which follows every 2 s. The pods may run sooner.
-	if err := s.AwaitAccount(ctx, "the status to count the pulls", func(a v1alpha1.AccountStatus) bool {
-		return a.Limit-a.Remaining+a.Reserved >= stage.Nodes
+	// The reader sees only the summary, which follows within seconds. The pods may run sooner.
+	if err := stage.Poll(ctx, "the summary to count the pulls", func(ctx context.Context) (bool, string, error) {
+		row, err := reader.budget(ctx)
+		return row.Limit != nil && *row.Limit-*row.Remaining+row.Reserved >= stage.Nodes, v1alpha1.Mark(row), err
 	}); err != nil {
 		return err
 	}

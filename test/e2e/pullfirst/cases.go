@@ -57,7 +57,7 @@ func Plans() []stage.Plan {
 		setup.Alone("it changes the installation",
 			releaseCase("without-pacing", ampleQuota(),
 				start(eachKind()...), upgradeTo(missingTag), staysUp, keptByPolicy, changesNoHold(installWith("--without-pacing")),
-				staysUp, isDeniedAgain, askForPacing, push(missingTag), ends, lackedNoPermission),
+				staysUp, isDeniedAgain, hidesNames, askForPacing, push(missingTag), ends, lackedNoPermission),
 			releaseCase("mode-shadow", smallQuota(time.Hour), startHeld, leaveEnforce).Nightly(),
 			releaseCase("without-prepulls", smallQuota(shortWindow), installWith("--without-prepulls"), startHeld, endsWithQuota, keptWithoutPrePulls).Nightly(),
 			releaseCase("uninstall", smallQuota(time.Hour), startHeld, uninstall).Nightly(),

@@ -137,7 +137,7 @@ func (r *release) routes(ctx context.Context) (urls []string, err error) {
 		}
 		for _, port := range pod.Spec.Containers[0].Ports {
 			scheme := "http://"
-			if port.Name == "webhook" {
+			if port.Name == "webhook" || port.Name == "metrics" && pod.Labels["app.kubernetes.io/name"] == "pacer" {
 				scheme = "https://"
 			}
 			for path := range paths {

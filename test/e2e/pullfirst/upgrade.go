@@ -44,8 +44,11 @@ func upgradedMidHold(ctx context.Context, s *stage.Stage, earlier ground.Earlier
 	if !after.Equal(before) {
 		return fmt.Errorf("the upgrade added %q, and removed %q", sets.List(after.Difference(before)), sets.List(before.Difference(after)))
 	}
-	return r.take(ctx, keptByPolicy, push(missingTag), ends)
+	return r.take(ctx, keptByPolicy, hidesNames, push(missingTag), ends)
 }
+
+// hidesNames fails if another tenant finds the held StatefulSet queue.
+func hidesNames(ctx context.Context, r *release) error { return r.CheckNamesHidden(ctx, "queue") }
 
 // removedByUpgrade returns the facts whose removal CHANGELOG.md announces.
 func removedByUpgrade() []string {

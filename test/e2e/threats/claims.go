@@ -206,6 +206,7 @@ func (t *targets) claimsOfProbe() []claim {
 
 func (t *targets) claimsOfTenant() []claim {
 	return []claim{
+		cannot("read a PullBudget or a PacePolicy", read(t.budget()), read(&v1alpha1.PacePolicy{ObjectMeta: named("", t.name)})),
 		cannot("write a PullBudget or a PacePolicy", t.changeBudget(), t.changeBudgetStatus(), t.changePolicy()),
 		cannot("opt a namespace in or out", t.optIn(),
 			patch(&corev1.Namespace{ObjectMeta: named("", t.name)}, `{"metadata":{"labels":{"pullpace.dev/pace":null}}}`)),
