@@ -28,7 +28,7 @@ func (o *installOptions) keepRestrictions(ctx context.Context, c *cluster.Cluste
 	if err != nil || !installed {
 		return err
 	}
-	if err := o.keepViewers(ctx, c, model); err != nil {
+	if err := o.keepViewers(ctx, c); err != nil {
 		return err
 	}
 	if !o.pullFirst.pacingGiven && cluster.WithholdsPacing(&controller) {
@@ -64,19 +64,29 @@ func (o *installOptions) keepRestrictions(ctx context.Context, c *cluster.Cluste
 	return nil
 }
 
-// keepViewers leaves the binding for viewers to the operator. It only removes the group of all users, which earlier versions bound.
-func (o *installOptions) keepViewers(ctx context.Context, c *cluster.Cluster, model *view.Install) error {
+// keepViewers leaves the binding for viewers to an operator who has changed or deleted it.
+func (o *installOptions) keepViewers(ctx context.Context, c *cluster.Cluster) error {
 	var viewers rbacv1.ClusterRoleBinding
-	if _, err := installation.ReadIfPresent(ctx, c.Client, "", manifests.Viewers, &viewers); err != nil {
+	_, err := installation.ReadIfPresent(ctx, c.Client, "", manifests.Viewers, &viewers)
+	o.override.KeepViewers = len(viewers.Subjects) != 1 || !isEverybody(viewers.Subjects[0])
+	return err
+}
+
+func isEverybody(s rbacv1.Subject) bool {
+	return s.Kind == rbacv1.GroupKind && s.Name == "system:authenticated"
+}
+
+// unbindEverybody removes the group of all users from the viewers, among whom earlier versions had it.
+func (o *installOptions) unbindEverybody(ctx context.Context, c *cluster.Cluster) error {
+	var viewers rbacv1.ClusterRoleBinding
+	_, err := installation.ReadIfPresent(ctx, c.Client, "", manifests.Viewers, &viewers)
+	if err != nil || !slices.ContainsFunc(viewers.Subjects, isEverybody) {
 		return err
 	}
-	isEverybody := func(s rbacv1.Subject) bool { return s.Kind == rbacv1.GroupKind && s.Name == "system:authenticated" }
-	if !slices.ContainsFunc(viewers.Subjects, isEverybody) {
-		o.override.KeepViewers = true
-		return nil
+	viewers.Subjects = slices.DeleteFunc(viewers.Subjects, isEverybody)
+	if err := o.dry.Client(c.Client).Update(ctx, &viewers, client.FieldOwner(cluster.FieldManager)); err != nil {
+		return fmt.Errorf("removing system:authenticated from the ClusterRoleBinding %s: %w", manifests.Viewers, err)
 	}
-	o.override.Viewers = slices.DeleteFunc(viewers.Subjects, isEverybody)
-	model.Notes = append(model.Notes, "the ClusterRoleBinding "+manifests.Viewers+" loses the group system:authenticated, because PullBudgets name the workloads of all namespaces. Tenants need this version of the plugin")
 	return nil
 }
 
@@ -103,7 +113,7 @@ func (o *installOptions) revokeRoles(ctx context.Context, c *cluster.Cluster, _ 
 			}
 		}
 	}
-	return nil
+	return o.unbindEverybody(ctx, c)
 }
 
 // explainRBAC lists the permissions that a new installation gets with the given flags, and those that --node-waves would add.

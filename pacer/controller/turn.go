@@ -79,7 +79,6 @@ type turn struct {
 	decisions     decisionLog
 	books         *status.Books
 	publisher     *status.Publisher
-	publisher     *status.Publisher
 	orders        *status.Orders
 	explainer     *status.Explainer
 	alarms        *status.Alarms

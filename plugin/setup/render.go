@@ -70,8 +70,6 @@ type Override struct {
 	WithoutPrePulls   bool   // leaves out the right to create pre-pull pods
 	WithoutSelectors  bool   // leaves out the permission to list Services and PodDisruptionBudgets
 	KeepViewers       bool   // leaves out the binding for viewers, so that the one in the cluster stays as it is
-
-	Viewers []rbacv1.Subject // the subjects of that binding
 }
 
 // omits reports whether an object of the manifests is left out.
@@ -133,9 +131,6 @@ func Render(src Source, o Override) ([]*unstructured.Unstructured, error) {
 	version = strings.TrimRight(version[:min(len(version), 63)], "-_.")
 	for _, obj := range objects {
 		label(obj, LabelVersion, version)
-		if obj.GetKind() == "ClusterRoleBinding" && obj.GetName() == src.Viewers {
-			obj.Object["subjects"] = subjectsOf(o.Viewers)
-		}
 		if obj.GetKind() == "Deployment" {
 			pods := &unstructured.Unstructured{Object: obj.Object["spec"].(map[string]any)["template"].(map[string]any)}
 			label(pods, LabelVersion, version)
@@ -152,15 +147,6 @@ func Render(src Source, o Override) ([]*unstructured.Unstructured, error) {
 		err = src.applyComponent(manifests.WithoutPacingFile, objects)
 	}
 	return objects, err
-}
-
-// subjectsOf never returns nil, because only an empty list replaces subjects that another field manager wrote.
-func subjectsOf(subjects []rbacv1.Subject) []any {
-	list := []any{}
-	for _, s := range subjects {
-		list = append(list, map[string]any{"apiGroup": s.APIGroup, "kind": s.Kind, "namespace": s.Namespace, "name": s.Name})
-	}
-	return list
 }
 
 func (s Source) read(files []string) (objects []*unstructured.Unstructured, err error) {

@@ -86,7 +86,7 @@ func baselinePodOf(earlier ground.Earlier, apiServer netip.AddrPort) (*corev1.Po
 	container := &pod.Spec.Containers[0]
 	container.Image = earlier.Image
 	container.Lifecycle = nil
-	container.Args = append(container.Args, "--leader-elect=false")
+	container.Args = append(container.Args, "--leader-elect=false", "--metrics-secure=false")
 	container.Env = append(container.Env,
 		corev1.EnvVar{Name: "KUBERNETES_SERVICE_HOST", Value: apiServer.Addr().String()},
 		corev1.EnvVar{Name: "KUBERNETES_SERVICE_PORT", Value: fmt.Sprint(apiServer.Port())})
