@@ -1,6 +1,6 @@
 # 1. Nothing new is held.
 kubectl delete mutatingwebhookconfiguration pacer --ignore-not-found </dev/null
-kubectl delete validatingadmissionpolicybinding pacer-failing-holds --ignore-not-found </dev/null
+kubectl delete validatingadmissionpolicybinding pacer-failing-holds pacer-recreate --ignore-not-found </dev/null
 kubectl delete clusterrolebinding pacer-prepulls --ignore-not-found </dev/null
 kubectl get pods -A -l pullpace.dev/pre-pull -o go-template='{{range .items}}{{$m := .metadata}}{{range $m.ownerReferences}}{{if or (eq .kind "PrePull") (index $m.labels "pullpace.dev/pulls-first")}}{{$m.namespace}} {{$m.name}}{{"\n"}}{{end}}{{end}}{{end}}' |
 while read -r namespace name; do

@@ -75,12 +75,12 @@ func TestBaseHoldsWhatIsExpected(t *testing.T) {
 	}
 	slices.Sort(got)
 	want := []string{
-		"ClusterRole/pace-admin", "ClusterRole/pace-edit", "ClusterRole/pace-metrics", "ClusterRole/pace-view", "ClusterRole/pacer", "ClusterRole/pacer-evictions", "ClusterRole/pacer-failsafe", "ClusterRole/pacer-prepulls", "ClusterRole/pacer-registries", "ClusterRole/pacer-replacements", "ClusterRole/pacer-rollouts", "ClusterRole/pacer-selectors",
-		"ClusterRoleBinding/pace-view", "ClusterRoleBinding/pacer", "ClusterRoleBinding/pacer-evictions", "ClusterRoleBinding/pacer-failsafe", "ClusterRoleBinding/pacer-prepulls", "ClusterRoleBinding/pacer-registries", "ClusterRoleBinding/pacer-replacements", "ClusterRoleBinding/pacer-rollouts", "ClusterRoleBinding/pacer-selectors",
+		"ClusterRole/pace-admin", "ClusterRole/pace-edit", "ClusterRole/pace-metrics", "ClusterRole/pace-view", "ClusterRole/pacer", "ClusterRole/pacer-evictions", "ClusterRole/pacer-failsafe", "ClusterRole/pacer-prepulls", "ClusterRole/pacer-registries", "ClusterRole/pacer-replacements", "ClusterRole/pacer-replicasets", "ClusterRole/pacer-rollouts", "ClusterRole/pacer-selectors",
+		"ClusterRoleBinding/pace-view", "ClusterRoleBinding/pacer", "ClusterRoleBinding/pacer-evictions", "ClusterRoleBinding/pacer-failsafe", "ClusterRoleBinding/pacer-prepulls", "ClusterRoleBinding/pacer-registries", "ClusterRoleBinding/pacer-replacements", "ClusterRoleBinding/pacer-replicasets", "ClusterRoleBinding/pacer-rollouts", "ClusterRoleBinding/pacer-selectors",
 		"CustomResourceDefinition/pacepolicies.pullpace.dev", "CustomResourceDefinition/prepulls.pullpace.dev", "CustomResourceDefinition/pullbudgets.pullpace.dev",
 		"MutatingWebhookConfiguration/pacer", "Namespace/pullpace-system",
-		"ValidatingAdmissionPolicy/pacer-creates", "ValidatingAdmissionPolicy/pacer-failing-holds", "ValidatingAdmissionPolicy/pacer-own-namespace", "ValidatingAdmissionPolicy/pacer-prepulls", "ValidatingAdmissionPolicy/pacer-replacements", "ValidatingAdmissionPolicy/pacer-updates",
-		"ValidatingAdmissionPolicyBinding/pacer-creates", "ValidatingAdmissionPolicyBinding/pacer-failing-holds", "ValidatingAdmissionPolicyBinding/pacer-own-namespace", "ValidatingAdmissionPolicyBinding/pacer-prepulls", "ValidatingAdmissionPolicyBinding/pacer-replacements", "ValidatingAdmissionPolicyBinding/pacer-updates",
+		"ValidatingAdmissionPolicy/pacer-creates", "ValidatingAdmissionPolicy/pacer-failing-holds", "ValidatingAdmissionPolicy/pacer-own-namespace", "ValidatingAdmissionPolicy/pacer-prepulls", "ValidatingAdmissionPolicy/pacer-recreate", "ValidatingAdmissionPolicy/pacer-replacements", "ValidatingAdmissionPolicy/pacer-replicasets", "ValidatingAdmissionPolicy/pacer-updates",
+		"ValidatingAdmissionPolicyBinding/pacer-creates", "ValidatingAdmissionPolicyBinding/pacer-failing-holds", "ValidatingAdmissionPolicyBinding/pacer-own-namespace", "ValidatingAdmissionPolicyBinding/pacer-prepulls", "ValidatingAdmissionPolicyBinding/pacer-recreate", "ValidatingAdmissionPolicyBinding/pacer-replacements", "ValidatingAdmissionPolicyBinding/pacer-replicasets", "ValidatingAdmissionPolicyBinding/pacer-updates",
 		"pullpace-system/Deployment/pacer", "pullpace-system/Deployment/pacer-failsafe",
 		"pullpace-system/PodDisruptionBudget/pacer",
 		"pullpace-system/ResourceQuota/pacer-priority",

@@ -57,6 +57,9 @@ const Viewers = "pace-view"
 // FailingHolds is the name of the admission policy and its binding that keep a pod whose replacement is known to fail.
 const FailingHolds = "pacer-failing-holds"
 
+// Recreate is the name of the admission policy and its binding that keep new pods from starting beside the kept pods of a Recreate Deployment.
+const Recreate = "pacer-recreate"
+
 // Updates is the name of the admission policy and its binding that limit which fields the controller and the failsafe change.
 const Updates = "pacer-updates"
 

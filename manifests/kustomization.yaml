@@ -11,12 +11,14 @@ resources:
 - admission/creates.yaml
 - admission/own-namespace.yaml
 - admission/failing-holds.yaml
+- admission/recreate.yaml
 - rbac/controller.yaml
 - rbac/evictions.yaml
 - rbac/prepulls.yaml
 - rbac/probe.yaml
 - rbac/registries.yaml
 - rbac/replacements.yaml
+- rbac/replicasets.yaml
 - rbac/rollouts.yaml
 - rbac/selectors.yaml
 - rbac/users.yaml

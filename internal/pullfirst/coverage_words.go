@@ -46,7 +46,7 @@ func (g Gap) explain() (cause, step string) {
 	case PolicyAtRisk:
 		return "`pullFirst.rollouts` of the PacePolicy is WhenAtRisk" + onlyProbes, setAlways
 	case MarkRejected:
-		return "the API server has rejected Pace's mark on one of its pods", "exempt Pace's service account from the policy that the Event `Unprotected` names"
+		return "the API server has rejected Pace's mark on one of its pods, or its ReplicaSet", "exempt Pace's service account from the policy or quota that the Event `Unprotected` names"
 	case NoPrePulls:
 		return "Pace lacks the permission to pre-pull and only probes the registry" + onlyProbes,
 			"install with `--without-prepulls=false` (chart value `prePulls`)"

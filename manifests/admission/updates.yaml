@@ -106,6 +106,15 @@ spec:
       variables.newStatus.?conditions.orValue([]).filter(c, c.type == 'PodScheduled').map(c,
       c.status == 'False' && c.?reason.orValue('') in ['Unschedulable', 'SchedulingGated']) == [true] ?
       ['pullpace.dev/Held', 'PodScheduled'] : ['pullpace.dev/Held']
+  # A ReplicaSet lists as further owners the old pods that it awaits; see pacer-recreate. Its other owners stay, so it is never collected
+  # for the sake of a pod.
+  - {name: oldOwners, expression: "variables.old.metadata.?ownerReferences.orValue([])"}
+  - {name: newOwners, expression: "variables.new.metadata.?ownerReferences.orValue([])"}
+  - name: changesAwaitedPods
+    expression: >-
+      variables.kind == 'ReplicaSet' && variables.oldOwners.exists(o, o.kind == 'Deployment' && o.?controller.orValue(false)) &&
+      variables.oldOwners.filter(o, o.kind != 'Pod') == variables.newOwners.filter(o, o.kind != 'Pod') &&
+      (variables.mayHold || size(variables.newOwners) < size(variables.oldOwners))
   validations:
   - message: "Pace may change only its own labels and annotations."
     expression: >-
@@ -117,6 +126,7 @@ spec:
     expression: >-
       [variables.old.metadata, variables.new.metadata].all(m, m.all(k,
       k in ['labels', 'annotations', 'generation', 'resourceVersion', 'managedFields'] ||
+      k == 'ownerReferences' && variables.changesAwaitedPods ||
       k in variables.old.metadata && k in variables.new.metadata && variables.old.metadata[k] == variables.new.metadata[k]))
   - message: "Pace may not change this part of the object."
     expression: >-

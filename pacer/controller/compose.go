@@ -31,6 +31,7 @@ import (
 	"github.com/pullpace/pace/pacer/metrics"
 	"github.com/pullpace/pace/pacer/prepull"
 	"github.com/pullpace/pace/pacer/readings"
+	"github.com/pullpace/pace/pacer/recreate"
 	"github.com/pullpace/pace/pacer/status"
 	"github.com/pullpace/pace/pacer/tape"
 	"github.com/pullpace/pace/pacer/webhook"
@@ -55,6 +56,7 @@ func compose(ctx context.Context, mgr manager.Manager, o Options, certificate *w
 	removal := &removal{client: c, namespace: o.Namespace, newFailsafe: newFailsafe}
 	images := readings.NewImages(clients.Open, c, clock.Now)
 	admissionReads := limitReads(live, admissionReadsPerSecond, admissionReadsAtOnce)
+	replicaSets := &recreate.ReplicaSets{Cached: c, Live: live, Writer: c, Informers: mgr.GetCache()}
 	admit := webhook.New(webhook.Options{Client: c, Live: admissionReads, Cache: mgr.GetCache(), Scheme: mgr.GetScheme(), Clock: clock, Namespace: o.Namespace,
 		Beating:     func() bool { return !removal.underWay(ctx) && watchdog.turnsComplete() },
 		Beat:        watchdog.heartbeat.Renewed,
@@ -62,7 +64,8 @@ func compose(ctx context.Context, mgr manager.Manager, o Options, certificate *w
 		MayDiscover: func(ctx context.Context) (bool, error) { return mayDiscover(ctx, c) },
 		Manifests:   images.Manifests, Exempt: images.Exempt, Admitted: metrics.Admitted,
 		PullFirstKubeSystem: o.PullFirstKubeSystem, WithoutPacing: o.WithoutPacing,
-		Writer: c, StatusWriter: c.Status(), Events: events, Probe: readings.NewFreshProbes(clients.Open, c, clock.Now).Risk, DeletionJudged: metrics.DeletionJudged})
+		PrepareRecreate: replicaSets.Prepare,
+		Writer:          c, StatusWriter: c.Status(), Events: events, Probe: readings.NewFreshProbes(clients.Open, c, clock.Now).Risk, DeletionJudged: metrics.DeletionJudged})
 	prePulls := prepull.Options{Client: c, Live: live, Events: events, Clock: clock, Fleet: admit.Fleet(),
 		Ready: func() error { return admit.Ready(nil) }, Price: admit.Price}
 	puller := prepull.New(prePulls)
@@ -90,7 +93,7 @@ func compose(ctx context.Context, mgr manager.Manager, o Options, certificate *w
 	parts := []manager.Runnable{
 		pullTimes,
 		&readings.EgressProbes{Client: c, Live: live, Namespace: o.Namespace, Identity: o.Identity},
-		certificate, watchdog, removal, turn, turn.standby, turn.explainer, prover, admit, audit,
+		certificate, watchdog, removal, turn, turn.standby, turn.explainer, prover, admit, audit, replicaSets,
 	}
 	if !o.WithoutPacing {
 		turn.optional = findOptionalKinds(mgr, turn.feed, rollouts)

@@ -233,9 +233,6 @@ func (d *deletionWriter) warnOfFailure(ctx context.Context, f deletions.FailingR
 		default:
 			note = wording.FailingDrain(string(f.Drained), string(f.Node), imageOf(f.Failure), causeOf(f.Failure))
 		}
-		if f.Drained == "" {
-			note = wording.WithUndo(note, name, f.Owner.Namespace, f.UndoTo)
-		}
 		d.announcer.events.Eventf(object, nil, corev1.EventTypeWarning, reasonReplacementFailing, action, "%s", note)
 	}
 }

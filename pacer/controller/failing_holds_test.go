@@ -121,17 +121,6 @@ func TestAScaleDownReleasesOnlyTheSurplus(t *testing.T) {
 	}
 }
 
-func TestTheEventOfAFailingRecreateDeploymentNamesTheRunningRevision(t *testing.T) {
-	t.Parallel()
-	web, old := shop.Replacing(shop.Recreate)
-	b := pullFirstBench(t, 10, nil, web, old, keptPod(web, old, 0, "a"))
-	b.takeTurns(3)
-	b.kubelet("a", noSuchTag)
-	if said := b.newEventsAbout(reasonReplacementFailing); len(said) != 1 || !strings.Contains(said[0], "kubectl rollout undo deploy/web -n shop --to-revision=1") {
-		t.Errorf("Events: %q", said)
-	}
-}
-
 func TestAFailingHoldMovesToAnotherNodeUnlessAVolumeMayTieIt(t *testing.T) {
 	t.Parallel()
 	tied, _, _ := failingBench(t, hasClaim)

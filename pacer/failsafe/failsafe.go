@@ -202,8 +202,13 @@ func (f *Failsafe) free(ctx context.Context, now time.Time, o client.Object, rea
 		f.resting[o.GetUID()] = now.Add(restRefused) // there is no hold on it, only its label
 		return false
 	}
-	err := f.write(ctx, o, next)
 	logger := log.FromContext(ctx).WithValues("object", client.ObjectKeyFromObject(o).String(), "reason", reason)
+	if pod, isPod := o.(*corev1.Pod); isPod {
+		if err := f.stopAwaiting(ctx, pod); err != nil {
+			logger.Error(err, "ReplicaSets still await a finished pod, delete it")
+		}
+	}
+	err := f.write(ctx, o, next)
 	switch {
 	case err == nil:
 		f.resting[o.GetUID()] = now.Add(restFreed)

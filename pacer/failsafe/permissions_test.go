@@ -27,7 +27,9 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 )
 
-// installedRoles returns the roles with the failsafe's name, by kind. Tests of the release check that the chart and the plugin render
+const replicaSetsRole = "pacer-replicasets"
+
+// installedRoles returns the roles with the failsafe's name, by kind, and the one for ReplicaSets by its name. Tests of the release check that the chart and the plugin render
 // the same as kustomize.
 func installedRoles(t *testing.T, withoutPacing bool) map[string][]rbacv1.PolicyRule {
 	t.Helper()
@@ -52,14 +54,17 @@ func installedRoles(t *testing.T, withoutPacing bool) map[string][]rbacv1.Policy
 	}
 	roles := map[string][]rbacv1.PolicyRule{}
 	for _, object := range built.Resources() {
-		if object.GetName() != deployment {
+		key := object.GetKind()
+		if key == "ClusterRole" && object.GetName() == replicaSetsRole {
+			key = replicaSetsRole
+		} else if object.GetName() != deployment {
 			continue
 		}
 		var role rbacv1.Role
 		if err := yaml.Unmarshal([]byte(object.MustYaml()), &role); err != nil {
 			t.Fatal(err)
 		}
-		roles[object.GetKind()] = role.Rules
+		roles[key] = role.Rules
 	}
 	return roles
 }
@@ -78,7 +83,7 @@ func (b *bench) restrict(roles map[string][]rbacv1.PolicyRule) {
 		request := rbacv1.PolicyRule{
 			Verbs: []string{verb}, APIGroups: []string{kind.Group}, Resources: []string{path.Join(resource.Resource, subresource)}, ResourceNames: []string{key.Name},
 		}
-		rules := roles["ClusterRole"]
+		rules := slices.Concat(roles["ClusterRole"], roles[replicaSetsRole])
 		if key.Namespace == v1alpha1.Namespace {
 			rules = slices.Concat(rules, roles["Role"])
 		}

@@ -38,8 +38,8 @@ type review struct {
 	deletion ruleset.Deletion
 	next     ruleset.Replacement
 	evicted  evicted
-	// writeErr says why the pod of a rollout could not be marked.
-	writeErr error
+	// unprotected tells the workload's owner why the hold of a rollout could not begin.
+	unprotected string
 }
 
 // deletion answers the deletion of a pod. A pod is marked before its deletion is denied, so the controller, the failsafe and the
@@ -129,9 +129,8 @@ func (w *Webhook) respond(ctx context.Context, r *review, verdict admit.Verdict)
 	case admit.WouldNotReturn:
 		return w.denyInFailingRollout(ctx, &r.evicted, verdict)
 	}
-	if verdict.Reason == admit.NotMarked && r.writeErr != nil {
-		note := wording.Unprotected(r.deletion.Pod.Name, r.writeErr.Error())
-		w.Events.Eventf(r.deletion.Workload, nil, corev1.EventTypeWarning, v1alpha1.EventUnprotected, "Delete", "%s", note)
+	if verdict.Reason == admit.NotMarked && r.unprotected != "" {
+		w.Events.Eventf(r.deletion.Workload, nil, corev1.EventTypeWarning, v1alpha1.EventUnprotected, "Delete", "%s", r.unprotected)
 	}
 	return admission.Allowed("")
 }
@@ -143,8 +142,7 @@ func (w *Webhook) denyDeletion(pod *corev1.Pod, next ruleset.Replacement) admiss
 	if !mark.Expires() {
 		until = time.Time{}
 	}
-	name := shortName(next.Owner)
-	return denied(wording.WithUndo(wording.DeniedDeletion(name, pod.Namespace, holdReasonOf(pod), until), name, pod.Namespace, next.UndoTo))
+	return denied(wording.DeniedDeletion(shortName(next.Owner), pod.Namespace, holdReasonOf(pod), until))
 }
 
 func (w *Webhook) denyEviction(ctx context.Context, e *evicted, verdict admit.Verdict) admission.Response {

@@ -2,20 +2,25 @@ package webhook
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"sync"
 	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/pullpace/pace/internal/kube/ruleset"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/marks"
 	"github.com/pullpace/pace/internal/pullfirst/admit"
 	"github.com/pullpace/pace/internal/refusal"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/pacer/recreate"
 	"github.com/pullpace/pace/pacer/wording"
 )
 
@@ -28,11 +33,34 @@ func (w *Webhook) markDeletedPod(ctx context.Context, r *review) {
 	defer cancel()
 	f := &r.facts.Rollout
 	now := w.Clock.Now().UTC().Truncate(time.Second)
+	pod := r.deletion.Pod
 	mark := v1alpha1.DeletionMark{Revision: r.next.Revision, Since: now, State: v1alpha1.DeletionQueued, Risk: string(f.Risk)}
-	f.Write, r.writeErr = w.markPod(ctx, r.deletion.Pod, mark, now.Add(r.next.MaxHold))
-	if f.Write == admit.Unanswered {
-		f.FailingSince = w.unmarked.add(now, r.deletion.Pod.UID)
+	var err error
+	if f.Write, err = w.prepareRecreate(ctx, r.deletion); err != nil {
+		r.unprotected = wording.UnprotectedRecreate(pod.Name, err.Error())
+	} else if f.Write, err = w.markPod(ctx, pod, mark, now.Add(r.next.MaxHold)); err != nil {
+		r.unprotected = wording.Unprotected(pod.Name, err.Error())
 	}
+	if f.Write == admit.Unanswered {
+		f.FailingSince = w.unmarked.add(now, pod.UID)
+	}
+}
+
+// prepareRecreate comes before the mark, so that no hold of a Recreate Deployment exists without its ReplicaSet.
+func (w *Webhook) prepareRecreate(ctx context.Context, deletion ruleset.Deletion) (admit.Write, error) {
+	d, isDeployment := deletion.Workload.(*appsv1.Deployment)
+	if !isDeployment || !workload.Recreates(d) || w.PrepareRecreate == nil {
+		return admit.Written, nil
+	}
+	err := w.PrepareRecreate(ctx, d, deletion.Sets)
+	if err == nil {
+		return admit.Written, nil
+	}
+	log.FromContext(ctx).Error(err, "ReplicaSets not prepared", "deployment", client.ObjectKeyFromObject(d).String())
+	if refusal.IsFinal(err) || errors.Is(err, recreate.ErrStarted) {
+		return admit.Rejected, err
+	}
+	return admit.Unanswered, err
 }
 
 // markPod marks a pod whose deletion or eviction is about to be denied.

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
@@ -17,6 +18,7 @@ import (
 	"github.com/pullpace/pace/internal/refusal"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/pacer/recreate"
 	"github.com/pullpace/pace/test/shop"
 )
 
@@ -103,5 +105,30 @@ func TestANewMarkIsWholeAlthoughTheControllerHasJustRemovedTheLastOne(t *testing
 	d.ask(statefulSetController, pod)
 	if stored := d.stored(pod); !gate.Kept(stored) || gate.HoldUntil(stored).IsZero() || stored.Labels[v1alpha1.LabelFailing] != "" {
 		t.Errorf("the pod has the labels %v and the annotations %v", stored.Labels, stored.Annotations)
+	}
+}
+
+func TestARecreateDeploymentIsHeldOnlyWithItsReplicaSet(t *testing.T) {
+	t.Parallel()
+	overQuota := apierrors.NewForbidden(appsv1.Resource("replicasets"), "web-v2", errors.New("exceeded quota"))
+	for name, tc := range map[string]struct {
+		err            error
+		denied, marked bool
+	}{
+		"it is created":      {denied: true, marked: true},
+		"it is rejected":     {err: overQuota},
+		"a pause came first": {err: recreate.ErrStarted},
+		"there is no answer": {err: context.DeadlineExceeded, denied: true},
+	} {
+		web, old := shop.Replacing(shop.Recreate)
+		pod := shop.OutdatedPod(old, 0, "a")
+		d := makeDeleting(t, interceptor.Funcs{}, web, old, pod)
+		d.webhook.PrepareRecreate = func(context.Context, *appsv1.Deployment, []appsv1.ReplicaSet) error { return tc.err }
+		if denied := !d.ask(replicaSetController, pod).Allowed; denied != tc.denied || gate.Kept(d.stored(pod)) != tc.marked {
+			t.Errorf("%s: denied is %t, and marked is %t", name, denied, gate.Kept(d.stored(pod)))
+		}
+		if !tc.denied && (len(d.events.Events) != 1 || !strings.Contains(<-d.events.Events, "Unprotected")) {
+			t.Errorf("%s: there is not exactly one Event that says so", name)
+		}
 	}
 }

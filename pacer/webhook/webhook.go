@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"gomodules.xyz/jsonpatch/v2"
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
@@ -68,6 +69,8 @@ type Options struct {
 	// StatusWriter marks a pod whose update has failed. It may be nil.
 	StatusWriter client.SubResourceWriter
 	Events       recorder.EventRecorder
+	// PrepareRecreate gives a Recreate Deployment the ReplicaSets without which its deletions are not held. It may be nil.
+	PrepareRecreate func(context.Context, *appsv1.Deployment, []appsv1.ReplicaSet) error
 	// PullFirstKubeSystem lets annotated DaemonSets in kube-system pull first.
 	PullFirstKubeSystem bool
 	// WithoutPacing limits every policy to pulling first. Jobs cannot be read then.

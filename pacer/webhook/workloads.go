@@ -18,7 +18,6 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/wording"
 )
 
 // deployment makes a Deployment keep its old pods while new ones may wait. It does so in the write that changes the
@@ -58,7 +57,6 @@ func (w *Webhook) guard(ctx context.Context, old, next *appsv1.Deployment) (warn
 	}
 	strategy, deadline := saved.Strategy(), saved.Deadline
 	if old == nil || !workload.SameTemplate(old, &next.Spec.Template) {
-		warnings = append(warnings, w.warnOfSkippedRevision(ctx, old, next)...)
 		verdict := w.judgeRollout(ctx, next)
 		if verdict.Reason == core.Recreate && !w.pullsFirst(ctx, next) {
 			warnings = append(warnings, fmt.Sprintf("pace: deploy/%s has strategy Recreate, which deletes all pods first. Pace therefore never holds the new pods, and the registry may throttle their pulls.", next.Name))
@@ -77,32 +75,6 @@ func (w *Webhook) guard(ctx context.Context, old, next *appsv1.Deployment) (warn
 		}
 	}
 	return warnings
-}
-
-// warnOfSkippedRevision returns warnings if a change of the template looks like a plain undo that skips the running revision; see
-// [workload.UndoNeedsRevision]. The change is neither corrected nor denied, because an intended return to that revision is the same request.
-func (w *Webhook) warnOfSkippedRevision(ctx context.Context, old, next *appsv1.Deployment) []string {
-	var sets appsv1.ReplicaSetList
-	if old == nil || !workload.UndoNeedsRevision(old) || !w.pullsFirst(ctx, old) ||
-		!tryList(ctx, w.Client, &sets, client.InNamespace(old.Namespace), client.UnsafeDisableDeepCopy) {
-		return nil
-	}
-	running, deployed := 0, 0
-	for i := range sets.Items {
-		switch set := &sets.Items[i]; {
-		case !metav1.IsControlledBy(set, old):
-		case workload.SameTemplate(old, &set.Spec.Template):
-			return nil // an undo counts from this ReplicaSet, as it does without Pace
-		case set.Status.Replicas > 0:
-			running = max(running, workload.Revision(set))
-		case workload.SameTemplate(next, &set.Spec.Template):
-			deployed = workload.Revision(set)
-		}
-	}
-	if deployed == 0 || deployed > running {
-		return nil
-	}
-	return wording.SkippedRevision("deploy/"+old.Name, old.Namespace, running, deployed)
 }
 
 // judgeRollout decides whether the new pods of a Deployment would wait.

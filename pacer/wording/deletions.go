@@ -99,6 +99,12 @@ func Unprotected(pod, rejection string) string {
 		"Exempt Pace's service account from the policy or webhook that caused this error: %s", pod, rejection))
 }
 
+// UnprotectedRecreate is [Unprotected] for a Recreate Deployment whose ReplicaSets could not be written.
+func UnprotectedRecreate(pod, cause string) string {
+	return Event(fmt.Sprintf("Pace could not keep pod %s until its replacement can pull, because it could not prepare the Deployment's "+
+		"ReplicaSets, without which an undo or a pause would start the wrong version. The cause is: %s", pod, cause))
+}
+
 // UnmarkedDeletion answers a controller while the mark of its pod cannot be written.
 func UnmarkedDeletion(until time.Time) string {
 	return fmt.Sprintf("This pod keeps running until its replacement can pull. Pace could not mark it yet, and tries again until %s.", until.UTC().Format(time.RFC3339))

@@ -55,8 +55,8 @@ func EndDeletionHold(pod *corev1.Pod, reason string) {
 }
 
 // RollbackTo returns the command that returns a workload to the template of its kept pod. revision is that of the pod's
-// ReplicaSet. For a Deployment, it returns nothing without one: a Recreate Deployment has no ReplicaSet for its new template while
-// old pods run, so a plain undo would skip the running revision.
+// ReplicaSet. For a Deployment, it returns nothing without one: after two failing releases in a row, a plain undo would return to
+// the first of them.
 func RollbackTo(kept *corev1.Pod, revision int64) string {
 	command := shell.Command("kubectl rollout undo %s -n %s", OwnerOf(kept), kept.Namespace)
 	switch {
@@ -103,7 +103,7 @@ func ShadowDeletions(ctx context.Context, c client.Reader, namespaces []string, 
 	return newestByWorkload(ctx, c, namespaces, wouldHoldDeletion, since)
 }
 
-// UnprotectedRollouts is [ShadowDeletions] for the deletions that passed, because their pods accepted no mark.
+// UnprotectedRollouts is [ShadowDeletions] for the deletions that passed, because their holds could not begin.
 func UnprotectedRollouts(ctx context.Context, c client.Reader, namespaces []string, since time.Time) ([]view.UnprotectedRollout, error) {
 	found, err := newestByWorkload(ctx, c, namespaces, v1alpha1.EventUnprotected, since)
 	return view.Each(found, func(d view.ShadowDeletion) view.UnprotectedRollout { return view.UnprotectedRollout(d) }), err

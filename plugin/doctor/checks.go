@@ -51,8 +51,8 @@ var allChecks = []check{
 		name:  CheckUnprotected,
 		run:   checks.checkUnprotectedRollouts,
 		reads: []Part{Events},
-		finds: "A rollout deleted a pod that Pace should have kept, because the pod accepted no mark.",
-		fix:   "Exempt Pace's service account from the admission policy or webhook that the Event `Unprotected` names.",
+		finds: "A rollout deleted a pod that Pace should have kept, because the pod accepted no mark, or a Recreate Deployment could not get its ReplicaSet.",
+		fix:   "Exempt Pace's service account from the admission policy or webhook that the Event `Unprotected` names, or raise the quota on ReplicaSets.",
 	},
 	{
 		name:       CheckLostImage,

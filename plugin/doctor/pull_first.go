@@ -82,7 +82,7 @@ func (e *exam) unmarkedWorkloads() map[workload.Owner]string {
 	return found
 }
 
-// checkUnprotectedRollouts finds the workloads whose pods accept no mark.
+// checkUnprotectedRollouts finds the workloads whose holds could not begin.
 func (e checks) checkUnprotectedRollouts() {
 	messages := map[string]string{}
 	for owner, message := range e.unmarkedWorkloads() {
@@ -93,11 +93,11 @@ func (e checks) checkUnprotectedRollouts() {
 	}
 	names := slices.Sorted(maps.Keys(messages))
 	e.addWarning(view.Finding{
-		Text:      fmt.Sprintf("Pace could not keep the old pods of %s, because they accept no mark, so a broken release would take them down", firstThree(names)),
+		Text:      fmt.Sprintf("Pace could not keep the old pods of %s, because its writes were rejected, so a broken release would take them down", firstThree(names)),
 		Objects:   names,
 		Workloads: len(names),
 		Facts:     optionalFact("event", messages[names[0]], Events),
-		Fix:       "exempt Pace's service account from the admission policy or webhook that rejects its updates of pods",
+		Fix:       "exempt Pace's service account from the admission policy or webhook that the Event names, or raise the quota on ReplicaSets",
 	})
 }
 

@@ -31,7 +31,7 @@ func (b builder) keeps(app, image, message string) {
 	}
 	sets := b.ReplicaSets
 	puller := b.waits("shop", app, image, "node-1", message)
-	b.ReplicaSets = sets // Recreate has none for the new template yet
+	b.ReplicaSets = sets // the command must not depend on one for the new template
 	puller.Labels = map[string]string{v1alpha1.LabelPullsFirst: "true"}
 	puller.OwnerReferences = []metav1.OwnerReference{{APIVersion: "v1", Kind: "Pod", Name: kept.Name, UID: kept.UID, Controller: new(true)}}
 }
@@ -44,7 +44,6 @@ func TestAFailingPrePullBelongsToTheKeptWorkload(t *testing.T) {
 	if len(d.Findings) != 2 || d.Findings[0].Check != CheckBadTag || !slices.Equal(d.Findings[0].Objects, []string{"shop/web"}) {
 		t.Errorf("findings %+v, want bad-tag of shop/web and the held deletion", d.Findings)
 	}
-	// A plain undo would go to revision 6, which is older than the one that runs.
 	const undo = "kubectl rollout undo deploy/web -n shop --to-revision=7\n"
 	if len(d.Fixes) != 1 || d.Fixes[0].Change != undo {
 		t.Errorf("fixes %+v, want %q", d.Fixes, undo)

@@ -45,6 +45,7 @@ func StageOf(obj *unstructured.Unstructured) Stage {
 	switch kind := obj.GetKind(); {
 	case obj.GetName() == manifests.PrePulls, // without this right the controller creates no more pods
 		obj.GetName() == manifests.FailingHolds, // it holds deletions, as the webhook does
+		obj.GetName() == manifests.Recreate,     // it holds scale-ups
 		strings.Contains(kind, "Webhook"):       // the other admission policies stay for as long as the roles that they limit
 		return StageWebhook
 	case kind == "CustomResourceDefinition":

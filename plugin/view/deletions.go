@@ -59,7 +59,7 @@ type ShadowDeletion struct {
 	Message   string    `json:"message"`
 }
 
-// UnprotectedRollout is a rollout whose deletions passed without a hold, because its pods accepted no mark.
+// UnprotectedRollout is a rollout whose deletions passed without a hold, because Pace's writes were rejected.
 type UnprotectedRollout struct {
 	Namespace string    `json:"namespace"`
 	Workload  string    `json:"workload"`

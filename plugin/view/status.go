@@ -309,7 +309,7 @@ func (s Status) verdict(st Style) painted {
 		{!s.Controller.Alive(st.Now), "The controller is down" + unpaced + when(holds > 0, " "+stillHeld+" "+rescue), bad},
 		{s.Gate.State == GateBroken, "The admission webhook is not gating pods" + unpaced + when(holds > 0, " "+stillHeld), bad},
 		{len(s.Suspended) > 0, "The API server rejects Pace's releases, so some pods or nodes start without being paced.", bad},
-		{len(s.Unprotected) > 0, "Pace could not protect " + Noun(len(s.Unprotected), "rollout") + ", because the API server rejects its marks.", bad},
+		{len(s.Unprotected) > 0, "Pace could not protect " + Noun(len(s.Unprotected), "rollout") + ", because the API server rejects its writes.", bad},
 		{s.Unpaced != "", s.Unpaced, bad},
 		{noneWaits && kept > 0, "Pace is " + keeping(kept) + ".", warn},
 		{noneWaits, "Nothing is held.", goodIf(len(s.Down)+len(s.LostImages) == 0, "")},

@@ -68,8 +68,6 @@ type FailingReplacement struct {
 	Rejection string
 	// Until is when the hold expires. Zero: it does not.
 	Until time.Time
-	// UndoTo is [ruleset.Replacement.UndoTo].
-	UndoTo int
 	// Drained is the node whose drain waits for the pull. Empty: a rollout waits.
 	Drained core.NodeID
 	// Requested says that the drain waits of its own accord, and evicts nothing when the hold expires.

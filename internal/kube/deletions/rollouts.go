@@ -113,10 +113,6 @@ func (t *Tracker) syncDeletion(now time.Time, key heldKey, id core.PodID, out *R
 	d := t.ensureHold(key, id)
 	d.waitingDrain = t.findWaitingDrain(w, t.marked[key][id])
 	rollout.overridden = rollout.overridden || ordersNow(w.Override, d.hold.Terms.Since)
-	d.undoTo = 0
-	if set := t.cluster.ReplicaSet(kept.ReplicaSet()); set != nil && workload.UndoNeedsRevision(w.Object) {
-		d.undoTo = set.Number
-	}
 	if d.isSpared() {
 		return false
 	}

@@ -166,8 +166,6 @@ type heldDeletion struct {
 
 	// waitingDrain is what its mark is to say of a drain that waits for the failing rollout.
 	waitingDrain v1alpha1.WaitingDrain
-	// undoTo is [ruleset.Replacement.UndoTo].
-	undoTo int
 
 	wasListed bool      // since the release, the node has listed the images
 	goneAt    time.Time // when the pod was first missed
@@ -220,7 +218,7 @@ func (d *heldDeletion) needsPolicy() bool {
 }
 
 func (d *heldDeletion) failing(owner workload.Owner) FailingReplacement {
-	f := FailingReplacement{Owner: owner, Failure: d.failure, UndoTo: d.undoTo, Drained: d.drained, Requested: d.hold.Terms.Risk == pullfirst.Requested}
+	f := FailingReplacement{Owner: owner, Failure: d.failure, Drained: d.drained, Requested: d.hold.Terms.Risk == pullfirst.Requested}
 	if d.hold.HasFailed() {
 		f.Node = d.target.node
 	}

@@ -41,8 +41,6 @@ type Replacement struct {
 	FitsNode bool
 	// Together is how many pods the rollout deletes before it starts any.
 	Together int
-	// UndoTo is the revision of the deleted pod if [workload.UndoNeedsRevision], and otherwise 0.
-	UndoTo int
 
 	// These are the terms of its policy.
 	When    v1alpha1.PullFirstWhen
@@ -85,9 +83,6 @@ func DescribeDeletion(r *Rules, d Deletion) (Replacement, admit.Workload) {
 	next.Together, facts.Replaces = w.Replaces(workload.Deleted{
 		Pod: d.Pod, Node: d.Node, Sets: d.Sets, OthersMarked: d.OthersMarked, Next: next.Spec, FitsNode: next.FitsNode,
 	})
-	if set := d.ownSet(); set != nil && workload.UndoNeedsRevision(d.Workload) {
-		next.UndoTo = workload.Revision(set)
-	}
 	return next, facts
 }
 

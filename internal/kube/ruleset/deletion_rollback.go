@@ -13,7 +13,7 @@ import (
 //
 //   - A StatefulSet or DaemonSet retries a denied deletion, and may do so before its cache has the rollback.
 //   - A Deployment has scaled its old ReplicaSet down, and scales it up again only when the new one is scaled down.
-//   - A Recreate Deployment that is paused scales its old ReplicaSet up again, whose controller may still be retrying.
+//   - A Recreate Deployment that is paused before it has its new ReplicaSet scales its old ReplicaSet up again, whose controller may still be retrying.
 
 // RollsBack reports whether the deletion of a kept pod may be left over from a rollout that was rolled back.
 func (r *Rules) RollsBack(d Deletion) bool {

@@ -119,7 +119,8 @@ func (d deployment) ReturnsFromNewestTemplate(set *appsv1.ReplicaSet, _ *corev1.
 // AsRolledOut differs from the spec because a Deployment does not undo the step that it has begun:
 //
 //   - Its old ReplicaSet stays scaled down if it gets more replicas or a lower maxUnavailable.
-//   - While it is paused, it ignores changes of its template. The replacements are still those of the ReplicaSet that it has scaled up.
+//   - While it is paused, it ignores changes of its template. The replacements are still those of the ReplicaSet that it has scaled up,
+//     or will scale up.
 func (d deployment) AsRolledOut(sets []*SetRevision) client.Object {
 	out := d.object
 	keepsPods := slices.ContainsFunc(sets, func(r *SetRevision) bool { return r.Served > 0 })
@@ -133,12 +134,31 @@ func (d deployment) AsRolledOut(sets []*SetRevision) client.Object {
 			starting = r
 		}
 	}
+	if starting == nil && d.Recreates() {
+		starting = d.nextInPause(sets)
+	}
 	if out.Spec.Paused && starting != nil && !d.HasTemplate(starting.Template) {
 		out = new(*out)
 		out.Spec.Template = *starting.Template.DeepCopy()
 		delete(out.Spec.Template.Labels, appsv1.DefaultDeploymentUniqueLabelKey)
 	}
 	return out
+}
+
+// nextInPause returns the ReplicaSet that a pause scales up if none wants pods and none has the template. Kubernetes takes the one that
+// was created last. Unless that is also the newest revision, it was rolled back, so the result is nil and the template counts.
+func (d deployment) nextInPause(sets []*SetRevision) *SetRevision {
+	if len(sets) == 0 || slices.ContainsFunc(sets, func(r *SetRevision) bool { return r.Template == nil || r.Wanted > 0 || d.HasTemplate(r.Template) }) {
+		return nil
+	}
+	hashOf := func(r *SetRevision) string { return r.Template.Labels[appsv1.DefaultDeploymentUniqueLabelKey] }
+	last := slices.MaxFunc(sets, func(a, b *SetRevision) int {
+		return cmp.Or(a.Created.Compare(b.Created), cmp.Compare(hashOf(a), hashOf(b)))
+	})
+	if last.Number > 0 && slices.ContainsFunc(sets, func(r *SetRevision) bool { return r.Number > last.Number }) {
+		return nil
+	}
+	return last
 }
 
 func (d deployment) CountUnwantedPods(sets []*SetRevision) (pods int) {

@@ -178,13 +178,6 @@ func OverlapsPods(object client.Object) bool {
 	return is && !w.Recreates()
 }
 
-// UndoNeedsRevision reports whether `kubectl rollout undo` may skip the running revision while the rollout of a workload is held. It
-// takes the ReplicaSet with the second highest revision, and a Recreate Deployment has none for its new template until all old pods have gone.
-func UndoNeedsRevision(object client.Object) bool {
-	w, is := As[Replicated](object)
-	return is && w.Recreates()
-}
-
 // AsRolledOut is [Replicated.AsRolledOut], or the object itself.
 func AsRolledOut(object client.Object, sets []*SetRevision) client.Object {
 	if w, is := As[Replicated](object); is {

@@ -91,7 +91,8 @@ const ReplacementRejected = "ReplacementRejected"
 // AwaitsSibling is the Reason of a hold that only waits for another workload of the same owner to restart.
 const AwaitsSibling = "AwaitsSibling"
 
-// EventUnprotected is the reason of the Event on a workload whose pod was deleted without a hold, because it accepted no mark.
+// EventUnprotected is the reason of the Event on a workload whose pod was deleted without a hold, because it accepted no mark
+// or its Recreate Deployment could not get its ReplicaSet.
 const EventUnprotected = "Unprotected"
 
 // Expires reports whether the deadline of the hold applies. Only the failing pre-pull of a rollout suspends it.

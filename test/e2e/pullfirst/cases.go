@@ -13,7 +13,7 @@ import (
 func Plans() []stage.Plan {
 	setup := stage.Setup{Helm: true}
 	return slices.Concat(
-		setup.Shared("releases", slices.Concat(failingPulls(), disturbedHolds())...),
+		setup.Shared("releases", slices.Concat(failingPulls(), disturbedHolds(), heldRecreates())...),
 		setup.Shared("lasting", slices.Concat(lastingHolds(), rejectedReplacements(), troubledNeighbours())...),
 		setup.Shared("sound", slices.Concat(soundReleases(), overlappingPods(), releasesUnderAdmission())...),
 		setup.Shared("operated", operatedReleases()...),
@@ -46,6 +46,7 @@ func Plans() []stage.Plan {
 				scaleController(2), staysUp, isDeniedAgain, push(missingTag), ends),
 			releaseCase("corrected-without-controller", ampleQuota(),
 				start(eachKind()...), upgradeTo(missingTag), staysUp, keptByPolicy, endsWithoutController).Nightly(),
+			releaseCase("recreate-without-controller", ampleQuota(), recreatesWithoutController).Nightly(),
 			releaseCase("leader-lost", smallQuota(shortWindow), startHeld, killLeader, endsWithQuota, controllerRecovers).Nightly(),
 			releaseCase("controller-lost", smallQuota(time.Hour), startHeld, loseController).Nightly(),
 		),
@@ -58,6 +59,7 @@ func Plans() []stage.Plan {
 			releaseCase("without-pacing", ampleQuota(),
 				start(eachKind()...), upgradeTo(missingTag), staysUp, keptByPolicy, changesNoHold(installWith("--without-pacing")),
 				staysUp, isDeniedAgain, hidesNames, askForPacing, push(missingTag), ends, lackedNoPermission),
+			releaseCase("recreate-without-pacing", ampleQuota(), installWith("--without-pacing"), recreatesWithoutController).Nightly(),
 			releaseCase("mode-shadow", smallQuota(time.Hour), startHeld, leaveEnforce).Nightly(),
 			releaseCase("without-prepulls", smallQuota(shortWindow), installWith("--without-prepulls"), startHeld, endsWithQuota, keptWithoutPrePulls).Nightly(),
 			releaseCase("uninstall", smallQuota(time.Hour), startHeld, uninstall).Nightly(),

@@ -49,7 +49,7 @@ func troubledNeighbours() []stage.Case {
 			mutates, follows(injectsInitContainer), logIn, start(queue()), upgradeTo(missingTag), staysUp, upgradeTo(newTag), endsSoon, pulledBeforeDeletions),
 		releaseCase("no-mark-accepted", ampleQuota(),
 			besideWebhook(stage.WebhookOptions{SeesStatus: true}), start(queue()), follows(deniesUpdatesOfPace), upgradeTo(newTag), endsSoon,
-			says("Unprotected", stage.Denial), prints("no-mark-accepted/sts/queue", "pace", "status"), prints("accept no mark", "pace", "doctor", queue().String())),
+			says("Unprotected", stage.Denial), prints("no-mark-accepted/sts/queue", "pace", "status"), prints("Pace could not keep the old pods", "pace", "doctor", queue().String())),
 	}
 }
 

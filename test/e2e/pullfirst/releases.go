@@ -60,8 +60,6 @@ func disturbedHolds() []stage.Case {
 		releaseCase("scaled-up", ampleQuota(),
 			start(gateway()), upgradeTo(missingTag), staysUp, kubectl("scale", gateway().String(), "--replicas=3"), isDeniedAgain,
 			kubectl("set", "image", gateway().String(), "app=REGISTRY/gateway:wrong"), staysUpFor(":wrong"), isDeniedAgain).Nightly(),
-		releaseCase("recreate-paused", ampleQuota(),
-			start(ledger()), upgradeTo(missingTag), staysUp, kubectl("rollout", "pause", "deploy"), noticedNothing).Nightly(),
 		releaseCase("unready-moment", ampleQuota(),
 			startWithReadinessGate(ledger()), upgradeTo(missingTag), staysUp, setReady(corev1.ConditionFalse), isKeptWhileUnready, setReady(corev1.ConditionTrue)),
 		releaseCase("pre-pull-deleted", ampleQuota(),

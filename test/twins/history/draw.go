@@ -9,11 +9,17 @@ import (
 // lostImageEvery gives lost images the seeds that end in 9. A throw of the dice would change the history of every other seed.
 const lostImageEvery = 10
 
+// heldRecreateEvery gives the seeds 7, 27, 47 and so on to [drawHeldRecreate], in the same way.
+const heldRecreateEvery, heldRecreateSeed = 20, 7
+
 // Draw returns the history of a seed.
 func Draw(seed uint64) History {
 	dice := rand.New(rand.NewPCG(seed, 0))
 	if seed%lostImageEvery == lostImageEvery-1 {
 		return drawLostImage(dice)
+	}
+	if seed%heldRecreateEvery == heldRecreateSeed {
+		return drawHeldRecreate(dice)
 	}
 	// Most can overlap in a rolling update that deletes first, because it creates pods while others are kept.
 	kind := oneOf(dice, append(kinds(), NoSurge, NoSurge, NoSurge, StatefulSet, StatefulSet, Parallel, Recreate)...)
@@ -56,6 +62,34 @@ func drawLostImage(dice *rand.Rand) History {
 		if widen != nil {
 			widen(dice, &h)
 		}
+		if h.Validate() == nil {
+			return h
+		}
+	}
+}
+
+// drawHeldRecreate returns a history in which a held Recreate release is paused or undone. Which version that starts depends on the
+// earlier ones, so some have been rolled out and rolled back before.
+func drawHeldRecreate(dice *rand.Rand) History {
+	for {
+		h := drawWorkload(dice, Recreate)
+		rolledOut := h.Stop + 20*time.Second
+		for _, verb := range oneOf(dice, nil, []Verb{Release}, []Verb{Release, Revert}, []Verb{Release, Revert}) {
+			h.Steps = append(h.Steps, Step{Verb: verb, Wait: rolledOut})
+		}
+		then := func(verbs ...Verb) {
+			for _, verb := range verbs {
+				h.Steps = append(h.Steps, Step{Verb: verb, Wait: drawWait(dice)})
+			}
+		}
+		then(oneOf(dice, []Verb{Break}, []Verb{Break}, []Verb{Break, Break}, []Verb{Release}, []Verb{Outage, Revert})...)
+		then(oneOf(dice, nil, nil, []Verb{ControllerStops}, []Verb{PaceStops})...)
+		then(oneOf(dice, []Verb{Undo}, []Verb{Pause}, []Verb{Pause, Push}, []Verb{Pause, Release}, []Verb{Pause, Revert}, []Verb{Pause, Fail})...)
+		if h.Does(Pause) {
+			h.Steps[len(h.Steps)-1].Wait = oneOf(dice, drawWait(dice), rolledOut, 6*time.Minute) // the failsafe acts within 5 minutes
+			then(Resume)
+		}
+		h.Steps[len(h.Steps)-1].Wait = 0
 		if h.Validate() == nil {
 			return h
 		}

@@ -9,6 +9,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
@@ -28,6 +29,8 @@ const (
 	DeniesInVain  Fault = "denies a safe eviction"
 	UndoesWrongly Fault = "misleads rollout undo"
 	RestartsPod   Fault = "evicts a pod that has run"
+	MixesVersions Fault = "starts a version beside the kept one"
+	StartsInPause Fault = "starts another version in a pause"
 )
 
 // A Violation is a broken invariant.
@@ -72,6 +75,8 @@ type guard struct {
 	// freedBy is when the failsafe must have ended all holds, or zero while the controller runs.
 	freedBy time.Time
 	denials map[string]denial // by the name of the pod
+
+	recreation recreation
 }
 
 // A denial is an eviction that Pace has denied while some version was wanted.
@@ -84,6 +89,7 @@ func newGuard(h history.History, trace func(string)) guard {
 	return guard{
 		history: h, trace: trace,
 		running: map[types.UID]*corev1.Pod{}, excused: map[types.UID]bool{}, evictedBySteps: map[types.UID]bool{}, denials: map[string]denial{},
+		recreation: recreation{seen: sets.New[types.UID](), wasKept: sets.New[types.UID]()},
 	}
 }
 
@@ -117,6 +123,7 @@ func (g *guard) notePace(verb history.Verb) {
 		g.awayUntil = time.Now().Add(recoversWithin)
 	case history.ControllerStops, history.PaceStops, history.PaceRemoved:
 		g.paceLeft = true
+		g.recreation.isUnprotected = g.recreation.isUnprotected || verb == history.PaceRemoved
 		g.freedBy = time.Now().Add(v1alpha1.FailsafeWithin)
 	case history.PaceStarts:
 		g.freedBy = time.Time{}

@@ -44,7 +44,7 @@ func (s *side) leftovers(ctx context.Context) (names []string, err error) {
 	for _, set := range sets.Items {
 		// The failsafe records its release on a Deployment, whose controller copies that. The controller's own only wakes a ReplicaSet.
 		wakes := set.Annotations[v1alpha1.AnnotationRelease] != "" && !stopsController(s.history)
-		if tidies && (wakes || set.Annotations[v1alpha1.AnnotationSaved] != "") {
+		if tidies && (wakes || set.Annotations[v1alpha1.AnnotationSaved] != "" || gate.AwaitedPods(&set).Len() > 0) {
 			names = append(names, "ReplicaSet/"+set.Name)
 		}
 	}

@@ -234,6 +234,9 @@ func (s *side) look(ctx context.Context) error {
 	err := errors.Join(s.deleteLeftPods(ctx), s.setReadinessGates(ctx), s.continueDrain(ctx))
 	s.checkEvictions()
 	s.guard.checkPods(s.pods(isLive), s.wanted, s.broken)
+	if s.history.Kind == history.Recreate {
+		s.guard.checkRecreation(s.pods(func(p *corev1.Pod) bool { return !inspect.Finished(p) }), s.wanted)
+	}
 	s.state = state{isRolledOut: s.drain == nil && len(s.unreadyUntil) == 0}
 	s.addToState(app, s.wanted.replicas, s.wanted.version.number)
 	s.addOthersToState()

@@ -5,7 +5,6 @@ package play
 import (
 	"context"
 	"fmt"
-	"regexp"
 	"strconv"
 
 	corev1 "k8s.io/api/core/v1"
@@ -33,11 +32,7 @@ func (s *side) undo(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	revision, err := s.advisedRevision(ctx)
-	if err != nil {
-		return err
-	}
-	if _, err := rollbacker.Rollback(workload, nil, revision, cmdutil.DryRunNone); err != nil {
+	if _, err := rollbacker.Rollback(workload, nil, 0, cmdutil.DryRunNone); err != nil {
 		s.guard.report(UndoesWrongly, err.Error())
 		return s.rollOut(ctx, s.previous)
 	}
@@ -55,25 +50,3 @@ func (s *side) undo(ctx context.Context) error {
 }
 
 func isKept(p *corev1.Pod) bool { return isLive(p) && gate.Kept(p) }
-
-var undoAdvice = regexp.MustCompile(`kubectl rollout undo \S+ -n \S+ --to-revision=(\d+)`)
-
-// advisedRevision returns the revision that Pace names in the Events of a held rollout, or 0 for a plain undo. Where a plain undo would go
-// wrong, Pace must have said so.
-func (s *side) advisedRevision(ctx context.Context) (int64, error) {
-	if len(s.pods(isKept)) == 0 {
-		return 0, nil
-	}
-	var events corev1.EventList
-	if err := s.client.List(ctx, &events, client.InNamespace(s.stage.Name)); err != nil {
-		return 0, fmt.Errorf("listing Events: %w", err)
-	}
-	var newest int64
-	for _, e := range events.Items {
-		if advice := undoAdvice.FindStringSubmatch(e.Message); advice != nil {
-			revision, _ := strconv.ParseInt(advice[1], 10, 64) // it has only digits
-			newest = max(newest, revision)
-		}
-	}
-	return newest, nil
-}
