@@ -24,7 +24,7 @@ func heldRecreates() []stage.Case {
 		releaseCase("recreate-undone", ampleQuota(), start(ledger()), upgradeTo(missingTag), staysUp, undoKeepsPods),
 		releaseCase("recreate-paused", ampleQuota(), stopSlowly, start(ledger()), upgradeTo(missingTag), staysUp, pauseStartsNoPod, startsAfterShutdown),
 		releaseCase("recreate-over-quota", ampleQuota(),
-			start(ledger()), fillQuota("count/replicasets.apps=1"), upgradeTo(missingTag), says("Unprotected", "exceeded quota"), losesOldPods).Nightly(),
+			start(ledger()), limitReplicaSets, upgradeTo(missingTag), says("Unprotected", "exceeded quota"), losesOldPods).Nightly(),
 	}
 }
 
@@ -43,6 +43,11 @@ func undoKeepsPods(ctx context.Context, r *release) error {
 
 func pauseStartsNoPod(ctx context.Context, r *release) error {
 	return r.take(ctx, kubectl("rollout", "pause", ledger().String()), prints("DeploymentPaused", "describe", ledger().String()), cannotScaleUp)
+}
+
+// limitReplicaSets leaves no room for another ReplicaSet.
+func limitReplicaSets(ctx context.Context, r *release) error {
+	return r.take(ctx, kubectl("create", "quota", "sets", "--hard=count/replicasets.apps=1"), prints("1/1", "get", "quota", "sets"))
 }
 
 func losesOldPods(ctx context.Context, r *release) error {
