@@ -154,6 +154,34 @@ func TestANewPodWaitsForAnOldOneThatBlocksItsOnlyNode(t *testing.T) {
 	}
 }
 
+// A ReplicaSet that is denied one deletion asks for another, and deletes whichever pod it likes once both are released.
+func TestANewPodTakesTheFreeNodeWhicheverOldPodGoesFirst(t *testing.T) {
+	t.Parallel()
+	for first := range 2 {
+		web, old := shop.Replacing(shop.Surge(0))
+		shop.Unavailable(1)(web)
+		old.Spec.Replicas = new(int32(1))
+		u := rollingUpdate{set: shop.ReplicaSet("v2", 2)}
+		u.set.Spec.Replicas = new(int32(1))
+		u.next = gatedReplacement(u.set, 0)
+		for _, spec := range []*corev1.PodSpec{&web.Spec.Template.Spec, &u.set.Spec.Template.Spec, &u.next.Spec} {
+			avoidsSiblings(spec)
+		}
+		kept := []*corev1.Pod{keptPod(web, old, 0, "b"), keptPod(web, old, 1, "c")}
+		for _, p := range kept {
+			avoidsSiblings(&p.Spec)
+		}
+		u.kept = kept[first]
+		u.bench = pullFirstBench(t, 10, nil, web, old, u.set, kept[0], kept[1], u.next)
+		u.bench.takeTurns(3)
+		u.bench.wantPullers("during the holds", "a", "c")
+		u.bench.kubelet("a", "")
+		u.bench.kubelet("c", "")
+		u.terminate(corev1.PodRunning)
+		u.wantStartOn("a")
+	}
+}
+
 func TestANewPodStartsIfAReleasedDeletionIsNeverRepeated(t *testing.T) {
 	t.Parallel()
 	u := newRollingUpdate(t)

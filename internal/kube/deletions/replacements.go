@@ -132,29 +132,93 @@ func (t *Tracker) awaitRunningPods(now time.Time, owner workload.Owner) (waits [
 	return waits, unasked
 }
 
-// awaitExitingPods returns a wait for each terminating pod that keeps a pod like next from a prepared node. It frees the nodes of
-// the other terminating pods.
+// awaitExitingPods returns a wait for each terminating pod whose replacement, a pod like next, finds no node before some old pod has
+// exited. It frees the nodes of the other terminating pods.
 func (t *Tracker) awaitExitingPods(now time.Time, next Pod) (waits []pullfirst.Wait) {
 	rollout := t.rollouts[heldKey{Owner: next.Owner()}]
 	if rollout == nil || !workload.OverlapsPods(t.cluster.Workload(next.Owner()).Object) {
 		return nil
 	}
 	coming := t.countComingPods(rollout, next)
+	blockedUntil := t.blockedByExitingPods(now, next)
 	for _, n := range rollout.prepared {
 		old := t.cluster.Pod(n.predecessor)
 		if !n.freeSince.IsZero() || old == nil || !old.Announced().Terminating {
 			continue
 		}
-		until := old.Object().DeletionTimestamp.Add(pullfirst.ExitsWithin)
-		isBlocked := t.blockedBy(old, next.Object())
-		if now.Before(until) && isBlocked(n.node, engine.Spare{}.Plus(next.Requests(), coming[n.node])) {
-			waits = append(waits, pullfirst.Wait{For: pullfirst.OldPodExits, Until: until})
-			continue
+		until := func(node core.NodeID) time.Time {
+			return blockedUntil(node, engine.Spare{}.Plus(next.Requests(), coming[node]))
+		}
+		if deadline := until(n.node); !deadline.IsZero() {
+			other := t.otherNodeFor(old, next, len(waits) > 0)
+			if other == "" || !until(other).IsZero() {
+				waits = append(waits, pullfirst.Wait{For: pullfirst.OldPodExits, Until: deadline})
+				continue
+			}
+			t.redirect(rollout, n, old, next, other)
 		}
 		n.freeSince = now
 		coming[n.node]++
 	}
 	return waits
+}
+
+// blockedByExitingPods returns a test that tells until when the terminating pods of its workload may keep a pod from a node, or zero.
+// promised is as for [Tracker.blockedBy].
+func (t *Tracker) blockedByExitingPods(now time.Time, next Pod) func(node core.NodeID, promised engine.Spare) time.Time {
+	type exit struct {
+		blocks func(core.NodeID, engine.Spare) bool
+		by     time.Time
+	}
+	var exits []exit
+	for p := range t.cluster.PodsOf(next.Owner()) {
+		if p.PullsFor() != nil || !p.Announced().Terminating {
+			continue
+		}
+		if old := p.Object(); old.DeletionTimestamp != nil && !inspect.Finished(old) && now.Before(old.DeletionTimestamp.Add(pullfirst.ExitsWithin)) {
+			exits = append(exits, exit{blocks: t.blockedBy(p, next.Object()), by: old.DeletionTimestamp.Add(pullfirst.ExitsWithin)})
+		}
+	}
+	return func(node core.NodeID, promised engine.Spare) (until time.Time) {
+		for _, e := range exits {
+			if e.by.After(until) && e.blocks(node, promised) {
+				until = e.by
+			}
+		}
+		return until
+	}
+}
+
+// otherNodeFor returns the best node for a replacement whose prepared node is blocked, or "". The choice of its hold may be outdated: a
+// ReplicaSet asks for several deletions in turn, and each hold reserves a node, but only one of those pods goes first. noneIsFree saves
+// the search.
+func (t *Tracker) otherNodeFor(old, next Pod, noneIsFree bool) core.NodeID {
+	if noneIsFree || t.cluster.Node(old.Announced().Node) == nil {
+		return ""
+	}
+	replacement := &trackedReplacement{preview: ruleset.Preview{Pod: next.Object()}}
+	m := t.moveInRollout(old, replacement)
+	if m.mayNeedOwnNode() {
+		return ""
+	}
+	return t.chooseNode(m, pullfirst.Always, replacement)
+}
+
+// redirect gives the replacement of a pod another node. If that was prepared for a later replacement, the two swap. If it lacks the images,
+// the replacement is left to the engine and the scheduler like any pod that pulls.
+func (t *Tracker) redirect(rollout *heldRollout, n *preparedNode, old, next Pod, to core.NodeID) {
+	later := slices.IndexFunc(rollout.prepared, func(other *preparedNode) bool { return other.node == to && other.freeSince.IsZero() })
+	ahead := rollout.ahead.pulls[to]
+	switch {
+	case later >= 0:
+		rollout.prepared[later].node = n.node
+		rollout.prepared[later].requests = next.Requests()
+	case ahead != nil && ahead.progress == pullfirst.Succeeded:
+	case !t.workloadImagesOf(old).hasAll(to, inspect.Pulls(&next.Object().Spec)):
+		to = ""
+	}
+	n.node = to
+	n.requests = next.Requests()
 }
 
 // countComingPods counts the replacements that each node is about to get, and that its free capacity does not show yet.

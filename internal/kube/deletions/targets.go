@@ -150,6 +150,7 @@ func (t *Tracker) chooseNode(m move, risk pullfirst.Risk, replacement *trackedRe
 }
 
 // sumPromisedCapacity returns the capacity that other replacements will take, and the nodes of those in the workload of a pod, by predecessor.
+// Once a pod is terminating, its replacement exists, and comes before those of the workload's pods that still run.
 func (t *Tracker) sumPromisedCapacity(p Pod) (promised map[core.NodeID]engine.Spare, planned map[core.PodID]core.NodeID) {
 	promised = map[core.NodeID]engine.Spare{}
 	planned = map[core.PodID]core.NodeID{}
@@ -159,6 +160,9 @@ func (t *Tracker) sumPromisedCapacity(p Pod) (promised map[core.NodeID]engine.Sp
 		}
 		add := func(predecessor core.PodID, node core.NodeID, requests engine.Spare) {
 			if predecessor == p.ID() || node == "" {
+				return
+			}
+			if other := t.cluster.Pod(predecessor); p.Announced().Terminating && key.Owner == p.Owner() && other != nil && !other.Announced().Terminating {
 				return
 			}
 			if len(t.prePullPods[predecessor]) > 0 {

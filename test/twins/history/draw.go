@@ -9,8 +9,12 @@ import (
 // lostImageEvery gives lost images the seeds that end in 9. A throw of the dice would change the history of every other seed.
 const lostImageEvery = 10
 
-// heldRecreateEvery gives the seeds 7, 27, 47 and so on to [drawHeldRecreate], in the same way.
-const heldRecreateEvery, heldRecreateSeed = 20, 7
+// Of every 20 seeds, one goes to each of two subjects that the other draws rarely meet.
+const (
+	subjectEvery       = 20
+	heldRecreateSeed   = 7
+	blockedReleaseSeed = 13
+)
 
 // Draw returns the history of a seed.
 func Draw(seed uint64) History {
@@ -18,8 +22,11 @@ func Draw(seed uint64) History {
 	if seed%lostImageEvery == lostImageEvery-1 {
 		return drawLostImage(dice)
 	}
-	if seed%heldRecreateEvery == heldRecreateSeed {
+	switch seed % subjectEvery {
+	case heldRecreateSeed:
 		return drawHeldRecreate(dice)
+	case blockedReleaseSeed:
+		return drawBlockedRelease(dice)
 	}
 	// Most can overlap in a rolling update that deletes first, because it creates pods while others are kept.
 	kind := oneOf(dice, append(kinds(), NoSurge, NoSurge, NoSurge, StatefulSet, StatefulSet, Parallel, Recreate)...)
@@ -93,6 +100,15 @@ func drawHeldRecreate(dice *rand.Rand) History {
 		if h.Validate() == nil {
 			return h
 		}
+	}
+}
+
+// drawBlockedRelease returns a sound release whose pods block their nodes while they shut down slowly, so that it matters which node each
+// new pod gets. Any further step would widen the margins of the verdict.
+func drawBlockedRelease(dice *rand.Rand) History {
+	return History{
+		Kind: oneOf(dice, NoSurge, NoSurge, NoSurgeHalf), Replicas: 2 + dice.IntN(Nodes-1), Stop: oneOf[time.Duration](dice, 26, 40) * time.Second,
+		Traits: []Trait{oneOf(dice, AntiAffinity, HostPort)}, Steps: []Step{{Verb: Release}},
 	}
 }
 
