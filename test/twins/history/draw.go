@@ -90,6 +90,10 @@ func drawHeldRecreate(dice *rand.Rand) History {
 			}
 		}
 		then(oneOf(dice, []Verb{Break}, []Verb{Break}, []Verb{Break, Break}, []Verb{Release}, []Verb{Outage, Revert})...)
+		// A pause that meets the twin's shutdown cancels its release by accident, so a lasting hold outlasts that shutdown.
+		if h.Does(Break, Outage) {
+			h.Steps[len(h.Steps)-1].Wait += h.Stop + 2*time.Second
+		}
 		then(oneOf(dice, nil, nil, []Verb{ControllerStops}, []Verb{PaceStops})...)
 		then(oneOf(dice, []Verb{Undo}, []Verb{Pause}, []Verb{Pause, Push}, []Verb{Pause, Release}, []Verb{Pause, Revert}, []Verb{Pause, Fail})...)
 		if h.Does(Pause) {
