@@ -35,10 +35,13 @@ func recreatesWithoutController(ctx context.Context, r *release) error {
 		kubectl("delete", "pods", "--selector=app=ledger", "--wait=false"), startsAfterShutdown, scaleController(2))
 }
 
-// undoKeepsPods begins with a failing hold, whose release is the second revision.
+// hasItsRevision waits until the history shows the held release, which is the second.
+func hasItsRevision(ctx context.Context, r *release) error {
+	return prints("\n2 ", "rollout", "history", ledger().String())(ctx, r)
+}
+
 func undoKeepsPods(ctx context.Context, r *release) error {
-	return r.take(ctx, prints("\n2 ", "rollout", "history", ledger().String()), kubectl("rollout", "undo", ledger().String()), noticedNothing,
-		kubectl("rollout", "status", ledger().String()))
+	return r.take(ctx, hasItsRevision, kubectl("rollout", "undo", ledger().String()), noticedNothing, kubectl("rollout", "status", ledger().String()))
 }
 
 func pauseStartsNoPod(ctx context.Context, r *release) error {

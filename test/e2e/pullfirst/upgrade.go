@@ -40,15 +40,25 @@ func upgradedMidHold(ctx context.Context, s *stage.Stage, earlier ground.Earlier
 	if err != nil {
 		return err
 	}
-	before.Delete(removedByUpgrade()...)
+	before.Delete(removedByUpgrade()...).Insert(addedByUpgrade()...)
 	if !after.Equal(before) {
 		return fmt.Errorf("the upgrade added %q, and removed %q", sets.List(after.Difference(before)), sets.List(before.Difference(after)))
 	}
-	return r.take(ctx, keptByPolicy, hidesNames, push(missingTag), ends)
+	return r.take(ctx, keptByPolicy, hasItsRevision, hidesNames, push(missingTag), ends)
 }
 
 // hidesNames fails if another tenant finds the held StatefulSet queue.
 func hidesNames(ctx context.Context, r *release) error { return r.CheckNamesHidden(ctx, "queue") }
+
+// addedByUpgrade returns the permissions that CHANGELOG.md announces.
+func addedByUpgrade() (permissions []string) {
+	for _, account := range []string{"pacer", "pacer-failsafe"} {
+		for _, verb := range []string{"list", "create", "patch", "delete"} {
+			permissions = append(permissions, account+" may "+verb+" replicasets.apps [] []")
+		}
+	}
+	return permissions
+}
 
 // removedByUpgrade returns the facts whose removal CHANGELOG.md announces.
 func removedByUpgrade() []string {
