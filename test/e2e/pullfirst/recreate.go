@@ -53,11 +53,6 @@ func limitReplicaSets(ctx context.Context, r *release) error {
 	return r.take(ctx, kubectl("create", "quota", "sets", "--hard=count/replicasets.apps=1"), prints("1/1", "get", "quota", "sets"))
 }
 
-func losesOldPods(ctx context.Context, r *release) error {
-	_, err := r.await(ctx, "old pods to be deleted", func(o outcome) bool { return o.firstDeletion > 0 }, r.services...)
-	return err
-}
-
 // startsAfterShutdown corrects a paused release whose old pods never finish their shutdown, and then removes those.
 func startsAfterShutdown(ctx context.Context, r *release) error {
 	if err := push(missingTag)(ctx, r); err != nil {
