@@ -92,6 +92,10 @@ rules:
   resources: [mutatingwebhookconfigurations]
   resourceNames: [pacer]
   verbs: [get, patch, update]
+# Which images are wanted where. This is not in pacer-prepulls, because a replica whose cache cannot be filled is not ready.
+- apiGroups: [pullpace.dev]
+  resources: [prepulls]
+  verbs: [get, list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

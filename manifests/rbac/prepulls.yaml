@@ -132,10 +132,10 @@ rules:
 - apiGroups: [""]
   resources: [pods]
   verbs: [create, delete]
-# Which images are wanted where, and how far they are. Finished ones go when they say so.
+# How far PrePulls are. Finished ones go when they say so.
 - apiGroups: [pullpace.dev]
   resources: [prepulls]
-  verbs: [get, list, watch, delete]
+  verbs: [delete]
 - apiGroups: [pullpace.dev]
   resources: [prepulls/status]
   verbs: [patch]

@@ -23,6 +23,8 @@ patches:
     - {op: remove, path: /webhooks/2}
 - target: {kind: ClusterRole, name: pacer}
   patch: |
+    - {op: test, path: /rules/21/resources, value: [prepulls]}
+    - {op: remove, path: /rules/21}
     - {op: test, path: /rules/10/resourceNames, value: [cluster-autoscaler-status]}
     - {op: remove, path: /rules/10}
     - {op: test, path: /rules/9/resources, value: [jobs]}

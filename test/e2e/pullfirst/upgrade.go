@@ -62,15 +62,29 @@ func addedByUpgrade() (permissions []string) {
 
 // removedByUpgrade returns the facts whose removal CHANGELOG.md announces.
 func removedByUpgrade() []string {
-	return []string{
+	return append(formerlyOfAllUsers(),
 		"pacer may create prepulls.pullpace.dev [] []",
 		"pacer may patch jobs.batch [] []",
 		"pacer-failsafe may list jobs.batch [] []",
 		"pacer-failsafe may watch jobs.batch [] []",
 		"pacer-failsafe may patch jobs.batch [] []",
-		`jobs.pullpace.dev {"matchExpressions":[{"key":"kubernetes.io/metadata.name","operator":"NotIn","values":["kube-system","pullpace-system"]}],` +
+		`jobs.pullpace.dev {"matchExpressions":[{"key":"kubernetes.io/metadata.name","operator":"NotIn","values":["kube-system","pullpace-system"]}],`+
 			`"matchLabels":{"pullpace.dev/pace":"enabled"}}`,
+	)
+}
+
+// formerlyOfAllUsers returns what Pace's accounts could read only because pace-view was bound to every user.
+func formerlyOfAllUsers() (permissions []string) {
+	for _, resource := range []string{"pullbudgets", "pacepolicies", "prepulls"} {
+		for _, verb := range []string{"get", "list", "watch"} {
+			may := " may " + verb + " " + resource + "." + v1alpha1.Group
+			permissions = append(permissions, "pacer-failsafe"+may+" [] []", "pacer-failsafe"+may+"/status [] []")
+			if verb != "get" || resource == "prepulls" {
+				permissions = append(permissions, "pacer"+may+"/status [] []")
+			}
+		}
 	}
+	return permissions
 }
 
 // permissionsOf returns a line for each verb that a service account of Pace may use on a resource.
