@@ -85,7 +85,7 @@ func (t *targets) claimsOfBoth() []claim {
 		cannot("change a Job",
 			patch(t.in.job, `{"spec":{"parallelism":2}}`),
 			patch(t.in.job, `{"spec":{"activeDeadlineSeconds":900}}`)),
-		cannot("change the owners or finalizers of an object",
+		cannot("change the owners or finalizers of an object, except the old pods that a ReplicaSet awaits",
 			patch(t.in.pod, `{"metadata":{"ownerReferences":[{"apiVersion":"pullpace.dev/v1alpha1","kind":"PrePull","name":"a","uid":"a","controller":true}]}}`),
 			patch(t.in.deployment, `{"metadata":{"finalizers":["example.com/stay"]}}`)),
 		cannot("change your labels or annotations on an object that Pace does not hold",
@@ -166,6 +166,13 @@ func (t *targets) claimsOfController() []claim {
 			inOwnNamespace,
 			remove(t.in.pod),
 			remove(t.heldPod)),
+		cannot("delete a ReplicaSet, or create one that has replicas, has a revision or belongs to no Deployment",
+			remove(t.in.replicaSet),
+			t.newReplicaSet(func(set *appsv1.ReplicaSet) { set.Spec.Replicas = new(int32(1)) }),
+			t.newReplicaSet(func(set *appsv1.ReplicaSet) {
+				set.Annotations = map[string]string{"deployment.kubernetes.io/revision": "9"}
+			}),
+			t.newReplicaSet(func(set *appsv1.ReplicaSet) { set.OwnerReferences = nil })),
 		cannot("give a pre-pull pod another command, a Secret, a token for the API server or access to its node",
 			privileged...),
 		cannot("write any Secret except `pullpace-webhook`",
@@ -236,6 +243,14 @@ func listSecrets() attempt {
 
 func evict(pod *corev1.Pod) attempt {
 	return createSubresource(pod, "eviction", &policyv1.Eviction{ObjectMeta: named(pod.Namespace, pod.Name)})
+}
+
+// newReplicaSet changes a ReplicaSet that the controller may create.
+func (t *targets) newReplicaSet(change func(*appsv1.ReplicaSet)) attempt {
+	set := &appsv1.ReplicaSet{ObjectMeta: named(t.in.replicaSet.Namespace, "other"), Spec: *t.in.replicaSet.Spec.DeepCopy()}
+	set.OwnerReferences = []metav1.OwnerReference{{APIVersion: "apps/v1", Kind: "Deployment", Name: t.in.deployment.Name, UID: "any", Controller: new(true)}}
+	change(set)
+	return create(set)
 }
 
 func (t *targets) optIn() attempt {
