@@ -65,7 +65,12 @@ func compose(ctx context.Context, mgr manager.Manager, o Options, certificate *w
 		Manifests:   images.Manifests, Exempt: images.Exempt, Admitted: metrics.Admitted,
 		PullFirstKubeSystem: o.PullFirstKubeSystem, WithoutPacing: o.WithoutPacing,
 		PrepareRecreate: replicaSets.Prepare,
-		Writer:          c, StatusWriter: c.Status(), Events: events, Probe: readings.NewFreshProbes(clients.Open, c, clock.Now).Risk, DeletionJudged: metrics.DeletionJudged})
+		Writer:          c,
+		StatusWriter:    c.Status(),
+		Events:          events,
+		Probe:           readings.NewFreshProbes(clients.Open, c, clock.Now).Risk,
+		DeletionJudged:  metrics.DeletionJudged,
+	})
 	prePulls := prepull.Options{Client: c, Live: live, Events: events, Clock: clock, Fleet: admit.Fleet(),
 		Ready: func() error { return admit.Ready(nil) }, Price: admit.Price}
 	puller := prepull.New(prePulls)

@@ -26,7 +26,7 @@ func (f *Failsafe) stopAwaiting(ctx context.Context, pod *corev1.Pod) error {
 	}
 	var errs []error
 	for _, set := range sets.Items {
-		// The only owner stays, because the ReplicaSet of a deleted Deployment is to go with it.
+		// If the pod is the last owner, the Deployment has been deleted. Without any owner, the ReplicaSet would never be collected.
 		if gate.AwaitedPods(&set).Has(pod.UID) && len(set.OwnerReferences) > 1 {
 			next := set.DeepCopy()
 			gate.StopAwaiting(next, pod.UID)

@@ -150,7 +150,10 @@ func (t *Tracker) awaitExitingPods(now time.Time, next Pod) (waits []pullfirst.W
 			return blockedUntil(node, engine.Spare{}.Plus(next.Requests(), coming[node]))
 		}
 		if deadline := until(n.node); !deadline.IsZero() {
-			other := t.otherNodeFor(old, next, len(waits) > 0)
+			var other core.NodeID
+			if len(waits) == 0 { // otherwise an earlier search has found no free node
+				other = t.otherNodeFor(old, next)
+			}
 			if other == "" || !until(other).IsZero() {
 				waits = append(waits, pullfirst.Wait{For: pullfirst.OldPodExits, Until: deadline})
 				continue
@@ -190,10 +193,9 @@ func (t *Tracker) blockedByExitingPods(now time.Time, next Pod) func(node core.N
 }
 
 // otherNodeFor returns the best node for a replacement whose prepared node is blocked, or "". The choice of its hold may be outdated: a
-// ReplicaSet asks for several deletions in turn, and each hold reserves a node, but only one of those pods goes first. noneIsFree saves
-// the search.
-func (t *Tracker) otherNodeFor(old, next Pod, noneIsFree bool) core.NodeID {
-	if noneIsFree || t.cluster.Node(old.Announced().Node) == nil {
+// ReplicaSet asks for several deletions in turn, and each hold reserves a node, but only one of those pods goes first.
+func (t *Tracker) otherNodeFor(old, next Pod) core.NodeID {
+	if t.cluster.Node(old.Announced().Node) == nil {
 		return ""
 	}
 	replacement := &trackedReplacement{preview: ruleset.Preview{Pod: next.Object()}}

@@ -31,8 +31,7 @@ func (g *guard) checkRecreation(pods []*corev1.Pod, w wanted) {
 	case !w.paused:
 		r.mayStart = nil
 	case r.mayStart == nil && slices.ContainsFunc(pods, wasKept):
-		r.mayStart = sets.New[int]()
-		fallthrough
+		r.mayStart = sets.New(w.version.number)
 	case r.mayStart != nil:
 		r.mayStart.Insert(w.version.number)
 	}
