@@ -304,9 +304,8 @@ spec:
                 properties:
                   evictWithEmptyDir:
                     description: |-
-                      EvictWithEmptyDir lets Pace replace a pod that waits for a pull although its init containers or sidecars may have
-                      written to an emptyDir volume.
-                      The data in these volumes is lost. Writable hostPath volumes and do-not-evict annotations
+                      EvictWithEmptyDir lets Pace replace a pod that waits for a pull although a sidecar that runs may have written to an
+                      emptyDir volume. The data in these volumes is lost. Writable hostPath volumes and do-not-evict annotations
                       still protect a pod.
                     type: boolean
                   follow:

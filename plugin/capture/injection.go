@@ -8,6 +8,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate/scenario"
 )
@@ -30,7 +31,7 @@ func injections(pod *corev1.Pod, namespace corev1.Namespace) (keys []string) {
 		if c.Image == istioPlaceholder {
 			return []string{"image: " + istioPlaceholder}
 		}
-		if c.Name == "istio-proxy" || c.Name == "linkerd-proxy" { // as after istioctl kube-inject
+		if core.IsMeshProxy(c.Name) { // as after istioctl kube-inject
 			settled[meshName.FindString(c.Name)] = true
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/simulate/kernel"
 	"github.com/pullpace/pace/simulate/scenario"
 )
@@ -13,16 +14,19 @@ type container struct {
 	image  *image
 	always bool         // imagePullPolicy: Always
 	init   bool         // the kubelet pulls for no later container until this one has started, and has run
+	main   bool         // the pod may exist for its sake
 	runs   kernel.Delay // of an init container; zero for a sidecar
 }
 
 func containersOf(w *World, s *scenario.Workload) []container {
 	var out []container
-	for _, c := range s.AllContainers() {
-		out = append(out, container{image: w.names.image[c.Image], always: c.ImagePullPolicy == scenario.Always})
+	all := s.AllContainers()
+	for _, c := range all {
+		out = append(out, container{image: w.names.image[c.Image], always: c.ImagePullPolicy == scenario.Always,
+			main: core.MayBeMain(c.Name, len(all)-len(s.InitContainers))})
 	}
 	for i, c := range s.InitContainers {
-		out[i].init = true
+		out[i].init, out[i].main = true, false
 		out[i].runs = delay(c.Runs)
 	}
 	return out
@@ -126,28 +130,24 @@ func (p *pod) shownContainers(w *parts) (count int) {
 	return count
 }
 
-// isPastInit reports whether the status shows a started container that is no init container.
-func (p *pod) isPastInit(w *parts) bool {
-	for i, c := range p.containers(w) {
-		if !c.init && p.states(w)[i].shownAsStarted() {
-			return true
-		}
-	}
-	return false
-}
-
-// works reports whether the status shows that the first container after the init containers has started, or that an init container
-// runs for whose end the kubelet waits.
+// works reports whether the status shows that a main container has started, or that an init container runs for whose end the
+// kubelet waits.
 func (p *pod) works(w *parts) bool {
 	containers, states := p.containers(w), p.states(w)
 	initializing := p.phase == PodBinding || p.phase == PodDeleted
 	if step := int(p.step); initializing && step < len(containers) && containers[step].init && states[step].shownAsStarted() {
 		return true
 	}
-	return p.mainContainer(w).shownAsStarted()
+	return p.hasMainContainer(w, containerState.shownAsStarted)
 }
 
-// mainContainer returns the state of the first container after the init containers.
-func (p *pod) mainContainer(w *parts) containerState {
-	return p.states(w)[slices.IndexFunc(p.containers(w), func(c container) bool { return !c.init })]
+// hasMainContainer reports whether any container that may be the main one is in a state.
+func (p *pod) hasMainContainer(w *parts, is func(containerState) bool) bool {
+	states := p.states(w)
+	for i, c := range p.containers(w) {
+		if c.main && is(states[i]) {
+			return true
+		}
+	}
+	return false
 }

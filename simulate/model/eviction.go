@@ -40,7 +40,8 @@ func (p *pod) countEviction(w *World) {
 	}
 	l := w.sets[p.set].workload
 	l.evictions++
-	if main := p.mainContainer(&w.parts); main.started && (!main.unreported || w.now.Sub(main.changedAt) > statusDelay) {
+	knownToRun := func(c containerState) bool { return c.started && (!c.unreported || w.now.Sub(c.changedAt) > statusDelay) }
+	if p.hasMainContainer(&w.parts, knownToRun) {
 		l.evictedAfterStart++
 	}
 }

@@ -193,8 +193,6 @@ type Pod struct {
 	Pulled int
 	// Working means that its status shows that its main container has started, or that an init container runs that is no sidecar.
 	Working bool
-	// PastInit means that a container has started that is no init container.
-	PastInit bool
 	// Terminating means that it was deleted, and is still on its node. Its Phase is PodDeleted.
 	Terminating bool
 }

@@ -88,7 +88,6 @@ func (w *parts) Pod(id PodID) Pod {
 		out.Created = -ageAtStart
 	}
 	out.Working = out.Pulled > 0 && p.works(w)
-	out.PastInit = out.Pulled > 0 && p.isPastInit(w)
 	out.Terminating = p.flags&podTerminating != 0
 	if p.set != None {
 		s := w.sets[p.set]

@@ -26,7 +26,7 @@ func (f *feed) describeWork(out *engine.Pod, id model.PodID) {
 	pod := f.world.Pod(id)
 	w := &f.spec.Workloads[pod.Workload]
 	out.Ran = pod.Working
-	out.Protected = ((pod.Working || pod.PastInit) && f.keepsData(w)) || (pod.Pulled > 0 && w.DoNotDisrupt)
+	out.Protected = (pod.Working && f.keepsData(w)) || (pod.Pulled > 0 && w.DoNotDisrupt)
 }
 
 // keepsData reports whether local storage protects the running pods of a workload. It counts as an emptyDir.

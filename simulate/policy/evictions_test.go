@@ -20,7 +20,8 @@ func TestOnlyPodsWhoseMainContainerNeverRanAreRescued(t *testing.T) {
 		"image: web": true,
 		"image: web, podDisruptionBudget: {maxUnavailable: 0}":                true,
 		"initContainers: [{image: web}], containers: [{image: proxy}]":        true,
-		"containers: [{image: web}, {image: proxy}]":                          true,
+		"containers: [{image: web}, {image: proxy}]":                          false,
+		"containers: [{image: web}, {name: istio-proxy, image: proxy}]":       true,
 		"containers: [{image: proxy}, {image: web}]":                          false,
 		"initContainers: [{image: proxy}], image: web":                        true,
 		"initContainers: [{image: proxy, restartPolicy: Always}], image: web": true,
@@ -108,19 +109,19 @@ func runInMode(t *testing.T, spec *scenario.Spec, mode v1alpha1.Mode) *model.Out
 }
 
 // Every node has the image of the second container, so that container runs while the first waits.
-func TestARunningSecondContainerProtectsLocalStorage(t *testing.T) {
+func TestARunningSecondContainerProtectsItsPodUnlessItIsAMeshProxy(t *testing.T) {
 	t.Parallel()
-	for storage, evicted := range map[string]bool{"true": false, "false": true} {
+	for second, evicted := range map[string]bool{"worker": false, "istio-proxy": true} {
 		s := decode(t, `
   registries: [{name: hub, host: docker.io, limiters: [{type: RollingLog, limit: 1000, window: 6h}]}]
   horizon: 3h
   nodePools: [{name: general, nodes: 8, daemonSets: [worker]}]
   images: [{name: proxy}, {name: worker}]
-  workloads: [{name: web, replicas: 2, localStorage: `+storage+`, images: [proxy, worker]}]
+  workloads: [{name: web, replicas: 2, localStorage: true, containers: [{image: proxy}, {name: `+second+`, image: worker}]}]
   faults: [{at: 10m, for: 20m, outage: {registry: hub, mode: "503"}}]
   timeline: [{at: 10m1s, scale: {workload: web, replicas: 6}}]`)
 		if _, pace := bothOf(t, &s.Spec); (pace.Workloads[0].Evictions > 0) != evicted {
-			t.Errorf("localStorage %s: %d evictions, want any: %t", storage, pace.Workloads[0].Evictions, evicted)
+			t.Errorf("beside %s: %d evictions, want any: %t", second, pace.Workloads[0].Evictions, evicted)
 		}
 	}
 }

@@ -240,8 +240,8 @@ type Workload struct {
 	// VolumeWait is the time from when a pod is bound until its volumes are mounted. The kubelet pulls no image for the pod
 	// before then.
 	VolumeWait Distribution `json:"volumeWait,omitzero"`
-	// LocalStorage gives the pods an emptyDir volume. Pace does not replace such a pod while it waits for a pull if one of its
-	// containers may have written to the volume, unless the policy sets placement.evictWithEmptyDir.
+	// LocalStorage gives the pods an emptyDir volume. It protects such a pod from eviction once a container has
+	// started that is not the proxy of a service mesh.
 	LocalStorage bool `json:"localStorage,omitempty"`
 	// PersistentStorage gives the pods a volume claim or a writable hostPath volume. As with a StatefulSet, Pace then does not put two
 	// of them on one node, unless they belong to a Job.

@@ -110,8 +110,6 @@ func templateOf(w *model.World, id model.WorkloadID, revision int32) corev1.PodT
 		}
 		out.Spec.InitContainers = append(out.Spec.InitContainers, container)
 	}
-	// In a scenario, the first container is the main one. A pod has to say so.
-	metav1.SetMetaDataAnnotation(&out.ObjectMeta, "kubectl.kubernetes.io/default-container", out.Spec.Containers[0].Name)
 	return out
 }
 

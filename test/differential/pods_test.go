@@ -134,7 +134,7 @@ func (p *pod) hasRun() bool {
 	return slices.ContainsFunc(p.containers, func(c containerState) bool { return c.started })
 }
 
-// works reports whether the status shows that the first container after the init containers has started, or that an init container
+// works reports whether the status shows that a container after the init containers has started, or that an init container
 // runs which is no sidecar.
 func (p *pod) works() bool {
 	inits := p.object.Spec.InitContainers
@@ -143,7 +143,7 @@ func (p *pod) works() bool {
 			return true
 		}
 	}
-	return p.containers[len(inits)].started
+	return slices.ContainsFunc(p.containers[len(inits):], func(c containerState) bool { return c.started })
 }
 
 func (s containerState) status(c corev1.Container) corev1.ContainerStatus {

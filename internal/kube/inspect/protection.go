@@ -66,7 +66,7 @@ func wasRestored(p *corev1.Pod) bool { return p.Labels[veleroRestore] != "" }
 // mayHaveData reports whether a pod may have written to its volumes. Any of its own containers may, not only the main one.
 func mayHaveData(p *corev1.Pod) bool {
 	return HasWorkInProgress(p) || slices.ContainsFunc(p.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool {
-		return !isMeshProxy(s.Name) && hasEverStarted(&s)
+		return !core.IsMeshProxy(s.Name) && hasEverStarted(&s)
 	})
 }
 
@@ -104,14 +104,13 @@ func hasEverStarted(s *corev1.ContainerStatus) bool {
 	return hasStarted(s) || (s != nil && (s.RestartCount > 0 || s.LastTerminationState.Terminated != nil))
 }
 
-// mayBeMain reports whether a pod may exist for the sake of a container. Unless the pod names its main container, that may be any
-// but the proxy of a service mesh. The order proves nothing: a log shipper that cannot pull may stand before a worker that runs.
+// mayBeMain reports whether a pod may exist for the sake of a container.
 func mayBeMain(p *corev1.Pod, container string) bool {
 	named := p.Annotations[defaultContainer]
 	if slices.ContainsFunc(p.Spec.Containers, func(c corev1.Container) bool { return c.Name == named }) {
 		return container == named
 	}
-	return !isMeshProxy(container) || len(p.Spec.Containers) == 1 // a gateway has only the proxy
+	return core.MayBeMain(container, len(p.Spec.Containers))
 }
 
 // protectingAnnotation returns the name of an annotation that forbids eviction, or nothing. A value that we do not know
@@ -162,23 +161,15 @@ func isOnlyRead(p *corev1.Pod, volume string) bool {
 	return reads && !writes
 }
 
-// The names of the proxies that service meshes inject.
-const (
-	istioProxy   = "istio-proxy"
-	linkerdProxy = "linkerd-proxy"
-)
-
-func isMeshProxy(container string) bool { return container == istioProxy || container == linkerdProxy }
-
 // belongsToMesh reports whether Istio or Linkerd has injected an emptyDir. These hold sockets, certificates and locks, which the
 // next proxy makes anew. Sources: injection-template.yaml of Istio 1.30, and the patch chart of Linkerd.
 func belongsToMesh(p *corev1.Pod, volume string) bool {
 	var proxy string
 	switch volume {
 	case "workload-socket", "credential-socket", "workload-certs", "istio-envoy", "istio-data":
-		proxy = istioProxy
+		proxy = core.IstioProxy
 	case "linkerd-identity-end-entity", "linkerd-proxy-init-xtables-lock":
-		proxy = linkerdProxy
+		proxy = core.LinkerdProxy
 	default:
 		return false
 	}

@@ -263,9 +263,8 @@ type Placement struct {
 	SpareCopies bool `json:"spareCopies,omitempty"`
 	// Rebalance is ignored, because Pace restarts no running pod.
 	Rebalance bool `json:"rebalance,omitempty"`
-	// EvictWithEmptyDir lets Pace replace a pod that waits for a pull although its init containers or sidecars may have
-	// written to an emptyDir volume.
-	// The data in these volumes is lost. Writable hostPath volumes and do-not-evict annotations
+	// EvictWithEmptyDir lets Pace replace a pod that waits for a pull although a sidecar that runs may have written to an
+	// emptyDir volume. The data in these volumes is lost. Writable hostPath volumes and do-not-evict annotations
 	// still protect a pod.
 	EvictWithEmptyDir bool `json:"evictWithEmptyDir,omitempty"`
 }
