@@ -90,7 +90,7 @@ func TestTheTemplateOfHealth(t *testing.T) {
 	}
 }
 
-// Every sample passes all arguments of its templates, and asks the gate before each step that creates pods.
+// Every sample passes the required arguments of its templates, and asks the gate before each step that creates pods.
 func TestSampleRollouts(t *testing.T) {
 	t.Parallel()
 	templates := map[string]rollouts.AnalysisTemplateSpec{}
@@ -107,7 +107,7 @@ func TestSampleRollouts(t *testing.T) {
 			given[arg.Name] = true
 		}
 		for _, arg := range templates[want].Args {
-			if !given[arg.Name] {
+			if arg.Value == nil && !given[arg.Name] {
 				t.Errorf("%s is asked without %s", want, arg.Name)
 			}
 		}

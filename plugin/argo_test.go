@@ -138,7 +138,7 @@ func TestAFrozenRollout(t *testing.T) {
 	h.expect(h.run("status"), ExitOK, "1 rollout step", "rollout/web frozen", "BreakerOpen")
 	h.env.Terminal = true
 	h.typeKeys("q")
-	h.expect(h.run("rollout", "rollout/web", "--follow"), ExitOK, "held: BreakerOpen", "toomanyrequests")
+	h.expect(h.run("rollout", "rollout/web", "--follow"), ExitPaused, "held: BreakerOpen", "toomanyrequests")
 	// When it goes on, the answer names no reason any more.
 	status["phase"], status["pauseConditions"] = "Progressing", nil
 	h = newHarness(t, interceptor.Funcs{}, pacedCluster(budget(0), u, run)...)
@@ -182,7 +182,7 @@ func TestABlueGreenRollout(t *testing.T) {
 	}
 	h.env.Terminal = true
 	h.typeKeys("q")
-	h.expect(h.run("rollout", "rollout/web", "--follow"), ExitOK, "held: WaitingForBudget", "analysis smoke, pull-budget, before promotion")
+	h.expect(h.run("rollout", "rollout/web", "--follow"), ExitPaused, "held: WaitingForBudget", "analysis smoke, pull-budget, before promotion")
 }
 
 func TestCostOfRollout(t *testing.T) {
@@ -230,7 +230,7 @@ func TestRolloutIsWritten(t *testing.T) {
 	h := newHarness(t, interceptor.Funcs{}, pacedCluster(budget(9), node("a", 0), argoObject(t, canary))...)
 	h.env.Terminal = true
 	h.typeKeys("q")
-	h.expect(h.run("rollout", "rollout/web", "--image", "api=docker.io/acme/web:3"), ExitOK, "rollout/web", "stopped watching")
+	h.expect(h.run("rollout", "rollout/web", "--image", "api=docker.io/acme/web:3"), ExitPaused, "rollout/web", "stopped watching")
 	got := read(h, argoObject(t, canary))
 	containers, _, _ := unstructured.NestedSlice(got.Object, "spec", "template", "spec", "containers")
 	if len(containers) != 1 || containers[0].(map[string]any)["image"] != "docker.io/acme/web:3" {
@@ -238,7 +238,7 @@ func TestRolloutIsWritten(t *testing.T) {
 	}
 	h.env.Terminal = true
 	h.typeKeys("q")
-	h.expect(h.run("rollout", "rollout/web", "--restart"), ExitOK)
+	h.expect(h.run("rollout", "rollout/web", "--restart"), ExitPaused)
 	if restartedOn, _, _ := unstructured.NestedString(read(h, argoObject(t, canary)).Object, "spec", "restartAt"); restartedOn != "2026-03-02T14:10:00Z" {
 		t.Errorf("restartAt %q", restartedOn)
 	}
@@ -250,7 +250,7 @@ func TestRolloutIsFollowed(t *testing.T) {
 	h := newHarness(t, interceptor.Funcs{}, rollouts(t)...)
 	h.env.Terminal = true
 	h.typeKeys("eq")
-	h.expect(h.run("rollout", "rollout/web", "--follow"), ExitOK, "held: WaitingForBudget", "3 of 5: analysis pull-budget", "2 pods like this: 2 units needed, 0 free", "HELD 20m")
+	h.expect(h.run("rollout", "rollout/web", "--follow"), ExitPaused, "held: WaitingForBudget", "3 of 5: analysis pull-budget", "2 pods like this: 2 units needed, 0 free", "HELD 20m")
 	healthy := argoObject(t, canary)
 	status := healthy.Object["status"].(map[string]any)
 	status["phase"], status["stableRS"], status["currentStepIndex"] = "Healthy", "abc", int64(5)
@@ -261,7 +261,7 @@ func TestRolloutIsFollowed(t *testing.T) {
 		wantCode int
 		want     string
 	}{
-		"aborted": {func(s map[string]any) { s["abort"], s["message"] = true, "a bad image" }, ExitError, "a bad image"},
+		"aborted": {func(s map[string]any) { s["abort"], s["phase"], s["message"] = true, "Degraded", "a bad image" }, ExitError, "a bad image"},
 		"a person": {func(s map[string]any) {
 			s["currentStepIndex"], s["pauseConditions"] = int64(4), []any{map[string]any{"reason": "CanaryPauseStep"}}
 		}, ExitPaused, "promote web"},
@@ -292,7 +292,7 @@ func TestUndoOfRollout(t *testing.T) {
 	h := newHarness(t, interceptor.Funcs{}, rollouts(t, set("old", "2", "docker.io/acme/web:1"), set("abc", "3", "docker.io/acme/web:2"))...)
 	h.env.Terminal = true
 	h.typeKeys("uq")
-	h.expect(h.run("rollout", "rollout/web", "--follow"), ExitOK, "rolled back to the previous revision")
+	h.expect(h.run("rollout", "rollout/web", "--follow"), ExitPaused, "rolled back to the previous revision")
 	template, _, _ := unstructured.NestedMap(read(h, argoObject(t, canary)).Object, "spec", "template")
 	labels, _, _ := unstructured.NestedStringMap(template, "metadata", "labels")
 	containers, _, _ := unstructured.NestedSlice(template, "spec", "containers")

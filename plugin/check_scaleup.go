@@ -19,8 +19,9 @@ func newCheckScaleUp(s *cli.Session) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "scaleup NODEPOOL --nodes N",
 		Short: "Check whether new nodes of a pool can pull their images now",
-		Long: "Check whether new nodes of a pool can pull their images within the rate limits. If not, the output\n" +
-			"says how many nodes can start now, when the rest can, and which registry account is the bottleneck.\n\n" +
+		Long: "Check whether the quota covers the pulls of new nodes by the time that they have booted. If not, the\n" +
+			"output says how many nodes can start now, when the rest can, and which registry account is the\n" +
+			"bottleneck. While Pace withholds nodes of the pool from gated pods, no further node can start.\n\n" +
 			"A pool is a Karpenter NodePool, or the nodes that share a pool label. The output is one JSON object\n" +
 			"with the verdict fields of `check rollout`, and with `pool`, `nodes` (how many you asked for), `now`\n" +
 			"(how many can start now) and `binds` (the bottleneck).\n\n" +
@@ -46,7 +47,7 @@ func newCheckScaleUp(s *cli.Session) *cobra.Command {
 			}
 			model := view.NodesCheck{
 				Reason: cost.Reason, Need: cost.Total(), Free: cost.Least(), Expected: cost.Finish,
-				Pool: cost.NodePool, Nodes: cost.Nodes, Now: cost.Now, Binds: cost.Binds, Unknown: cost.Unknown, Guard: cost.Guard,
+				Pool: cost.NodePool, Nodes: cost.Nodes, Now: cost.Now, Binds: cost.Binds, Unknown: cost.Unknown, ScaleUp: cost.ScaleUp, Guard: cost.Guard,
 			}
 			model.Decision, model.RetryAfterSeconds = gateAnswer(s, cost.Verdict, cost.Finish)
 			return cli.ExitIf(cli.Show(s, out, model, view.NodesCheckPage), model.Decision == "hold", cli.ExitHold)

@@ -36,7 +36,7 @@ func database() *appsv1.StatefulSet {
 	return &appsv1.StatefulSet{
 		ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "db", UID: "db"},
 		Spec:       appsv1.StatefulSetSpec{Selector: like.Spec.Selector, Template: like.Spec.Template},
-		Status:     appsv1.StatefulSetStatus{Replicas: 1, ReadyReplicas: 1, UpdateRevision: "new"},
+		Status:     appsv1.StatefulSetStatus{Replicas: 1, ReadyReplicas: 1, AvailableReplicas: 1, UpdateRevision: "new"},
 	}
 }
 

@@ -102,7 +102,7 @@ func (o *doctorOptions) complete(cmd *cobra.Command, args []string) (err error) 
 		o.statedLimit = &doctor.Limit{Pulls: n, Window: d, CountsRequests: countsRequests}
 	}
 	for _, arg := range args {
-		o.target, err = cli.ParseTarget(arg, "doctor", cluster.Deployment, cluster.StatefulSet, cluster.DaemonSet, cluster.ReplicaSet, cluster.Job, cluster.CronJob, cluster.Pod, cluster.Node)
+		o.target, err = cli.ParseTarget(arg, "doctor", cluster.Deployment, cluster.Rollout, cluster.StatefulSet, cluster.DaemonSet, cluster.ReplicaSet, cluster.Job, cluster.CronJob, cluster.Pod, cluster.Node)
 		if err == nil && o.all && o.target.Kind != cluster.Node {
 			return cli.Usagef("%s is in one namespace, so use -n instead of --all-namespaces", o.target)
 		}
@@ -124,7 +124,7 @@ func (o *doctorOptions) run(ctx context.Context, c *cluster.Cluster) error {
 	}
 	snapshot.Down, err = overview.FindDown(ctx, cluster.DownSearch{
 		Client: c.Client, Namespace: cmp.Or(scope.Namespace, snapshot.Only), Now: snapshot.Now,
-		Pods: &snapshot.Pods, HoldOf: holds.NewReasons(snapshot.Budgets).OfPod,
+		Pods: snapshot.Pods, HoldOf: holds.NewReasons(snapshot.Budgets).OfPod,
 	})
 	if err != nil && !apierrors.IsForbidden(err) { // the diagnosis names what the user may not read
 		o.s.Notef("warning: cannot tell which services are down: %v", o.s.ExplainError(err))
@@ -168,6 +168,10 @@ func (o *doctorOptions) scope(ctx context.Context, c *cluster.Cluster) (doctor.S
 		scope.Pod = t.Name
 	default:
 		scope.Owner = workload.Owner{Kind: string(t.Kind), Namespace: c.Namespace, Name: t.Name}
+	}
+	if t.Kind == cluster.Rollout {
+		_, err := cluster.ArgoOf(ctx, c.Client, c.Namespace, t.Name)
+		return scope, err
 	}
 	return scope, cluster.Find(ctx, c.Client, c.Namespace, t, t.Kind.Metadata())
 }

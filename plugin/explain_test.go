@@ -126,8 +126,10 @@ func TestExplainFailingPulls(t *testing.T) {
 	waits.Status.Conditions[0].Reason = "BreakerOpen"
 	fails := heldPod("api-5", "api")
 	fails.Status.Conditions[0].Reason, fails.Status.Conditions[0].Message = "ImageFailing", "docker.io/acme/api:1: pulls fail (NotFound), starting with 5 of 6 pods"
+	proven := failingPod("api-2", "api", "ErrImagePull", missing)
+	proven.Status.Conditions = append(proven.Status.Conditions, corev1.PodCondition{Type: v1alpha1.ConditionRolloutPaused, Status: corev1.ConditionTrue, Reason: v1alpha1.ReasonBadImage})
 	h := newHarness(t, interceptor.Funcs{}, pacedCluster(pausedAccount("a pull was throttled (429)"), lost, event, waits, fails,
-		failingPod("api-1", "api", "ErrImagePull", missing), failingPod("api-2", "api", "ErrImagePull", missing),
+		failingPod("api-1", "api", "ErrImagePull", missing), proven,
 		failingPod("api-4", "api", "ErrImagePull", "429 Too Many Requests"))...)
 	tests := map[string]struct {
 		arg  string
@@ -137,7 +139,7 @@ func TestExplainFailingPulls(t *testing.T) {
 		"its throttle":          {"pod/api-4", []string{"a pull FAILS: Throttled", "docker.io/anonymous is open until 14:10:40: a pull was throttled (429)", "releases one pod as a trial"}},
 		"a cause that was lost": {"pod/api-3", []string{"a pull FAILS: WrongPlatform", "no match for platform"}},
 		"a held pod":            {"pod/web-1", []string{"HELD 20m  BreakerOpen", "docker.io/anonymous is open until 14:10:40", "releases one pod as a trial"}},
-		"a workload":            {"deploy/api", []string{"HELD", "ImageFailing", "pulls fail (NotFound), starting with 5 of 6 pods", "NotFound  docker.io/acme/api:1  2 pods", "Throttled (Unsaid)  docker.io/acme/api:1  1 pod"}},
+		"a workload":            {"deploy/api", []string{"PAUSED", "ImageFailing", "NotFound  docker.io/acme/api:1  2 pods", "Throttled (Unsaid)  docker.io/acme/api:1  1 pod"}},
 	}
 	for name, tc := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -147,6 +149,24 @@ func TestExplainFailingPulls(t *testing.T) {
 				t.Error("an escape of somebody else reaches the terminal")
 			}
 		})
+	}
+}
+
+// A private registry may be a cache that cannot fetch the image, so a pause alone proves nothing.
+func TestExplainCallsAnImageMissingOnlyIfTheControllerHasProof(t *testing.T) {
+	t.Parallel()
+	for reason, isProven := range map[string]bool{v1alpha1.ReasonPullsFailing: false, v1alpha1.ReasonBadImage: true} {
+		const image = "registry.example.com/api:2"
+		fails := failingPod("api-1", "api", "ErrImagePull", "failed to resolve image: "+image+": not found")
+		fails.Spec.Containers[0].Image = image
+		fails.Status.Conditions = append(fails.Status.Conditions, corev1.PodCondition{Type: v1alpha1.ConditionRolloutPaused, Status: corev1.ConditionTrue, Reason: reason})
+		held := heldPod("api-2", "api")
+		held.Status.Conditions[0].Reason = "ImageFailing"
+		h := newHarness(t, interceptor.Funcs{}, pacedCluster(fails, held)...)
+		h.expect(h.run("explain", "deploy/api"), ExitOK, "PAUSED", "One successful pull ends the")
+		if said := strings.Join(strings.Fields(h.out.String()), " "); strings.Contains(said, "the image does not exist") != isProven {
+			t.Errorf("%s: %s", reason, h.out.String())
+		}
 	}
 }
 

@@ -103,7 +103,7 @@ func newInstall(s *cli.Session) *cobra.Command {
 	flags.StringVar(&o.override.Egress.NoProxy, "no-proxy", "", "comma-separated hosts, domains and networks that are reached without the proxy")
 	flags.StringVar(&o.caBundleFile, "ca-bundle", "", "file with a CA bundle for registries, in PEM format")
 	flags.StringVar(&o.override.Trace, "trace", "", "how much memory the controller may use to record its events and decisions, such as 64Mi; simulate record --decisions fetches this trace; off by default")
-	flags.BoolVar(&o.override.NodeWaves, "node-waves", false, "permit the controller to keep new nodes tainted until there is quota for their pulls, and turn that on in a new PacePolicy; this applies to all nodes, whichever namespaces are opted in")
+	flags.BoolVar(&o.override.NodeWaves, "node-waves", false, "permit the controller to keep new nodes tainted until there is quota for their pulls, and turn that on in a new PacePolicy; this applies to all nodes, whichever namespaces are opted in, and has nothing to do with the waves of a rollout")
 	flags.BoolVar(&o.override.PauseDisruption, "pause-disruption", false, "permit the controller to limit how many nodes Karpenter replaces at once, and turn that on in a new PacePolicy; this holds no node")
 	flags.BoolVar(&o.override.WithoutPacing, "without-pacing", false, "omit the webhooks and permissions that pulling first does not use; this implies --pull-first-only")
 	flags.BoolVar(&o.override.WithoutEvictions, "without-evictions", false, "omit the permission to evict pods, so that Pace does not replace pods whose pulls are throttled")

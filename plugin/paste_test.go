@@ -33,7 +33,7 @@ func TestPrintedCommandsKeepThePoolAndTheNamespace(t *testing.T) {
 		"drain nodepool/old-1 --pool-label "+corev1.LabelHostname)
 	h := followedRollout(t)
 	h.typeKeys("q")
-	h.expect(h.run("rollout", "deploy/api", "--follow"), ExitOK, "rollout deploy/api --follow -n shop")
+	h.expect(h.run("rollout", "deploy/api", "--follow"), ExitPaused, "rollout deploy/api -n shop")
 }
 
 func TestPrintedCommandsOverwriteNoFile(t *testing.T) {

@@ -20,12 +20,9 @@ import (
 	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/manifests"
-	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/cli"
-	"github.com/pullpace/pace/plugin/internal/holds"
 	"github.com/pullpace/pace/plugin/internal/pricing"
-	"github.com/pullpace/pace/plugin/internal/tree"
 	"github.com/pullpace/pace/plugin/internal/workloads"
 	"github.com/pullpace/pace/plugin/setup"
 	"github.com/pullpace/pace/plugin/view"
@@ -42,36 +39,36 @@ type rolloutOptions struct {
 	maxWait      time.Duration
 	allowMissing bool // start it even if a registry lacks an image
 	dry          cli.DryRun
+	waves        waveFlags
 }
 
 func newRollout(s *cli.Session) *cobra.Command {
 	o := &rolloutOptions{s: s}
 	cmd := &cobra.Command{
-		Use:   "rollout TYPE/NAME [--image CONTAINER=IMAGE | --restart | --follow] [--max-wait 30m]",
-		Short: "Start a paced rollout and watch its progress",
-		Long: "Change the image of a workload, or restart it, and watch the rollout. The command first\n" +
-			"estimates how many pulls the rollout needs. It does not start a rollout that would take\n" +
-			"longer than --max-wait, or whose image is missing from the registry.\n\n" +
-			"Unless pullFirst is in effect for a DaemonSet or StatefulSet, the command pre-pulls its new image\n" +
-			"first, so that no pod is down during a pull.\n\n" +
-			"The command does not edit workloads that Argo CD, Flux or Helm manage. Change such a workload\n" +
-			"at its source, and use --follow to watch the rollout.\n\n" +
-			"On a terminal, progress is shown live, as a tree of nodes and pods. Otherwise, each change is\n" +
-			"printed as a line of key=value pairs. Ctrl-C stops watching, but the rollout continues.\n\n" +
+		Use:   "rollout TYPE/NAME [--image CONTAINER=IMAGE | --restart] [--wave-size N] [--canary N]",
+		Short: "Follow a rollout with its pull budget, or start one",
+		Long: "Follow the rollout of a Deployment, StatefulSet, DaemonSet or Argo Rollout until it is complete.\n" +
+			"The command shows the quota and the policy that apply, and why pods wait or the rollout is paused.\n\n" +
+			"With --image or --restart, it starts the rollout first, unless that would take longer than\n" +
+			"--max-wait, or the image is missing from the registry. It does not change the template of a\n" +
+			"workload that Argo CD, Flux or Helm manage. If pullFirst is not in effect for a DaemonSet or\n" +
+			"StatefulSet, it pre-pulls the new image, so that no pod is down during a pull.\n\n" +
+			"A terminal shows a live tree of nodes and pods. Otherwise, standard output gets a line of key=value\n" +
+			"pairs for each change, and standard error gets sentences. Ctrl-C does not stop the rollout.\n\n" +
 			"Exit codes:\n" +
-			"  0  The rollout is complete.\n" +
-			"  1  An error occurred.\n" +
+			"  0  The rollout is complete. A dry run and a change with the strategy OnDelete do not wait for that.\n" +
+			"  1  An error occurred, or the rollout has failed.\n" +
 			"  2  The command line is invalid.\n" +
 			"  3  The rollout was not started, because it would take longer than --max-wait.\n" +
-			"  4  The rollout is paused, or did not finish within --max-wait.",
+			"  4  The rollout is not complete: --max-wait has passed, its image is proven bad, a user has\n" +
+			"     paused it, or you stopped watching.",
 		Example: s.Examples(
-			"# Roll out a new image",
-			"rollout deploy/api -n shop --image api=docker.io/acme/api:2.4.1",
-			"rollout ds/agent -n logs --image agent=docker.io/acme/agent:7",
+			"# Follow the current rollout",
+			"rollout deploy/api -n shop",
+			"# Roll out a new image to one pod first, and then to two nodes at a time",
+			"rollout deploy/api -n shop --image api=docker.io/acme/api:2.4.1 --canary 1 --wave-size 2",
 			"# Restart all pods",
-			"rollout deploy/api -n shop --restart",
-			"# Watch a rollout that another tool started",
-			"rollout deploy/api -n shop --follow",
+			"rollout ds/agent -n logs --restart",
 		),
 		Args: cli.ArgCount(1, 1),
 		PreRunE: func(cmd *cobra.Command, args []string) error {
@@ -79,8 +76,12 @@ func newRollout(s *cli.Session) *cobra.Command {
 				return err
 			}
 			ways := slices.DeleteFunc([]bool{len(o.Images) > 0, o.restart, o.onlyWatch}, func(way bool) bool { return !way })
-			if len(ways) != 1 {
-				return cli.Usagef("specify exactly one of --image, --restart and --follow; usage: %s", cmd.UseLine())
+			if len(ways) > 1 {
+				return cli.Usagef("specify at most one of --image, --restart and --follow; usage: %s", cmd.UseLine())
+			}
+			o.onlyWatch = o.onlyWatch || len(ways) == 0
+			if err := o.waves.parse(cmd.Flags(), o.Target); err != nil {
+				return err
 			}
 			if o.maxWait <= 0 {
 				return cli.Usagef("--max-wait must be more than 0, such as 30m")
@@ -94,7 +95,8 @@ func newRollout(s *cli.Session) *cobra.Command {
 	}
 	cmd.Flags().StringArrayVar(&o.ImageFlags, "image", nil, "the new image, as CONTAINER=IMAGE; may be repeated")
 	cmd.Flags().BoolVar(&o.restart, "restart", false, "restart all pods")
-	cmd.Flags().BoolVar(&o.onlyWatch, "follow", false, "watch the current rollout without changing anything")
+	cmd.Flags().BoolVar(&o.onlyWatch, "follow", false, "follow the current rollout, which is the default without --image and --restart")
+	o.waves.add(cmd.Flags())
 	cmd.Flags().DurationVar(&o.maxWait, "max-wait", cli.DefaultMaxWait, "do not start a rollout that would take longer than this, and stop watching after this time")
 	cmd.Flags().BoolVar(&o.allowMissing, "allow-missing", false, "start the rollout even if the registry does not have an image")
 	o.dry.AddFlag(cmd)
@@ -102,6 +104,11 @@ func newRollout(s *cli.Session) *cobra.Command {
 }
 
 func (o *rolloutOptions) run(ctx context.Context, c *cluster.Cluster) error {
+	if o.onlyWatch && len(o.waves.given) > 0 {
+		if err := o.setWaves(ctx, c); err != nil || o.dry.On() {
+			return err
+		}
+	}
 	if workloads.DeletesFirst(o.Target.Kind) {
 		return o.runInPlace(ctx, c)
 	}
@@ -126,6 +133,7 @@ func (o *rolloutOptions) start(ctx context.Context, c *cluster.Cluster, w worklo
 	if err := o.edit(ctx, c, changed); err != nil {
 		return false, err
 	}
+	o.waves.annotate(changed)
 	before, after, err := w.Edited(changed, o.restart, o.s.Env.Now())
 	if err != nil {
 		return false, err
@@ -202,7 +210,7 @@ func (o *rolloutOptions) findRegistries(ctx context.Context, c client.Client, d 
 func (o *rolloutOptions) edit(ctx context.Context, c *cluster.Cluster, d *appsv1.Deployment) error {
 	if m := cluster.ManagedBy(d); m.Tool != "" {
 		return fmt.Errorf("%s belongs to %s (%s), which would undo the change: change it there, then run `%s %s`; nothing was changed",
-			o.Target, m.Tool, m.Object, o.s.Program(), shell.Command("rollout %s -n %s --follow", o.Target, d.Namespace))
+			o.Target, m.Tool, m.Object, o.s.Program(), shell.Command("rollout %s -n %s", o.Target, d.Namespace))
 	}
 	if why := cluster.PausedBy(d); why != "" {
 		return &cli.CodeError{Code: cli.ExitPaused, Err: fmt.Errorf("%s is paused: %s; run `%s %s` first; nothing was changed",
@@ -236,8 +244,11 @@ func (o *rolloutOptions) announce(cost view.Cost, late bool) {
 	case o.dry.On():
 		outcome = "dry run: nothing was changed"
 	}
-	// The rollout starts even if its price cannot be printed.
-	_ = cli.ShowProgress(o.s, view.Priced{Cost: cost, Outcome: outcome, Late: late}, view.PriceLine, view.PriceFields)
+	priced := view.Priced{Cost: cost, Outcome: outcome, Late: late}
+	_ = cli.ShowProgress(o.s, priced, view.PriceLine, view.PriceFields) // the rollout starts even if its price cannot be printed
+	if !o.s.Env.Terminal {
+		o.s.Notef("%s", view.PriceSentence(priced, o.s.Style()))
+	}
 }
 
 // runInPlace changes a workload that deletes pods first. Unless Pace holds its deletions, it pre-pulls the images before that, so each
@@ -263,6 +274,7 @@ func (o *rolloutOptions) runInPlace(ctx context.Context, c *cluster.Cluster) err
 		return err
 	}
 	*template = asDeployment.Spec.Template
+	o.waves.annotate(obj)
 	o.findRegistries(ctx, c.Client, asDeployment)
 	if workloads.PullFirstOf(ctx, c.Client, obj) != "" {
 		if err := o.checkPrice(ctx, c, workloads.Workload{Deployment: withClaims(asDeployment, obj), Object: obj}); err != nil {
@@ -304,73 +316,4 @@ func withClaims(described *appsv1.Deployment, workload client.Object) *appsv1.De
 		}
 	}
 	return described
-}
-
-// watchInPlace shows every change until all pods are updated and ready.
-func (o *rolloutOptions) watchInPlace(ctx context.Context, c *cluster.Cluster, obj client.Object) error {
-	model, shown := view.InPlace{Workload: o.Target.String(), Started: o.s.Env.Now(), State: view.Progressing}, view.InPlace{}
-	wait := cli.Patience{Started: model.Started, Timeout: o.maxWait, Flag: "--max-wait", Remark: "the rollout continues"}
-	if o.s.Env.Terminal {
-		return o.drawInPlace(ctx, c, obj, wait)
-	}
-	return o.s.WaitUntilDone(ctx, c.Client, obj, wait, func() (string, error) {
-		pods := workload.CountsOf(obj)
-		model.New = pods.Updated
-		model.Ready = pods.Ready
-		model.Wanted = pods.Wanted
-		model.At = o.s.Env.Now()
-		if !pods.Observed {
-			return model.State, nil
-		}
-		model.HeldDeletion, model.PulledNodes = o.readOldPods(ctx, c, obj)
-		switch {
-		case model.New >= model.Wanted && model.Ready >= model.Wanted:
-			model.State = view.Done
-		case model.HeldDeletion != nil:
-			model.State = tree.StateOfHeldDeletion(obj)
-		default:
-			model.State = view.Progressing
-		}
-		if shown.Same(model) {
-			return model.State, nil
-		}
-		shown = model
-		return model.State, view.InPlaceLine(o.s.Env.Out, model, o.s.Style())
-	})
-}
-
-// readOldPods returns the held deletions of the workload, and the nodes that have pulled ahead. Both are zero if there are none, or if
-// the user may not list pods.
-func (o *rolloutOptions) readOldPods(ctx context.Context, c *cluster.Cluster, obj client.Object) (*view.HeldDeletion, view.PulledNodes) {
-	options := []client.ListOption{client.InNamespace(c.Namespace)}
-	if selector := workload.SelectorOf(obj); selector != nil {
-		options = append(options, client.MatchingLabels(selector.MatchLabels))
-	}
-	pods, _ := cluster.List(ctx, c.Client, "pods", &corev1.PodList{}, func(p *corev1.Pod) bool { return cluster.OwnerOf(p) == o.Target.String() }, options...)
-	pulled := holds.PulledNodesOf(o.Target, pods)
-	if !slices.ContainsFunc(pods, func(p corev1.Pod) bool { return gate.Kept(&p) }) {
-		return nil, pulled
-	}
-	budgets, _ := cluster.Budgets(ctx, c.Client) // without them, the marks of the pods give the reason
-	return holds.DeletionOfOne(ctx, c.Client, pods, holds.NewReasons(budgets)), pulled
-}
-
-// drawInPlace is watchInPlace on a terminal.
-func (o *rolloutOptions) drawInPlace(ctx context.Context, c *cluster.Cluster, obj client.Object, wait cli.Patience) error {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	reader := tree.NewReader(o.s, c, o.Target)
-	pods, err := reader.WatchPodsOf(ctx, obj)
-	if err == nil {
-		err = reader.WatchNodes(ctx)
-	}
-	if err != nil {
-		return o.s.StoppedWatching(ctx, wait.Remark, err)
-	}
-	screen := cli.LiveScreen{S: o.s}
-	return o.s.WaitUntilDone(ctx, c.Client, obj, wait, func() (string, error) {
-		reader.Refresh(ctx)
-		tree := reader.OfInPlace(ctx, obj, pods)
-		return tree.State, screen.DrawTree(tree)
-	})
 }

@@ -34,6 +34,12 @@ func labelled(key, value string) []client.Object {
 }
 
 // Every refusal has its exit code, says why, and changes nothing.
+func TestRolloutWithoutAFlagShowsTheTermsAndNamesTheImages(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t, interceptor.Funcs{}, pacedCluster()...)
+	h.expect(h.run("rollout", "deploy/api"), ExitOK, "PacePolicy default applies", "state=done", "images=docker.io/acme/api:1", "deploy/api is complete")
+}
+
 func TestRolloutRefuses(t *testing.T) {
 	t.Parallel()
 	image := []string{"--image", "api=docker.io/acme/api:2"}
@@ -47,8 +53,7 @@ func TestRolloutRefuses(t *testing.T) {
 		"no slash":              {pacedCluster(), append([]string{"api"}, image...), ExitUsage, "not TYPE/NAME"},
 		"a job":                 {pacedCluster(), append([]string{"job/db"}, image...), ExitError, "Deployments and Argo Rollouts are paced"},
 		"missing workload":      {pacedCluster(), append([]string{"deploy/none"}, image...), ExitError, `is not in namespace "shop"`},
-		"nothing to do":         {pacedCluster(), []string{"deploy/api"}, ExitUsage, "specify exactly one of"},
-		"two things to do":      {pacedCluster(), append([]string{"deploy/api", "--restart"}, image...), ExitUsage, "specify exactly one of"},
+		"two things to do":      {pacedCluster(), append([]string{"deploy/api", "--restart"}, image...), ExitUsage, "specify at most one of"},
 		"bad image flag":        {pacedCluster(), []string{"deploy/api", "--image", "api"}, ExitUsage, "not CONTAINER=IMAGE"},
 		"bad image reference":   {pacedCluster(), []string{"deploy/api", "--image", "api=Not A Ref"}, ExitError, "is not an image reference"},
 		"image twice":           {pacedCluster(), append([]string{"deploy/api", "--image", "api=x"}, image...), ExitUsage, "twice"},
@@ -56,7 +61,7 @@ func TestRolloutRefuses(t *testing.T) {
 		"no wait":               {pacedCluster(), append([]string{"deploy/api", "--max-wait", "0s"}, image...), ExitUsage, "--max-wait"},
 		"bad dry run":           {pacedCluster(), append([]string{"deploy/api", "--dry-run=maybe"}, image...), ExitUsage, "--dry-run"},
 		"argo cd by annotation": {annotated("argocd.argoproj.io/tracking-id", "shop:apps/Deployment:shop/api"), append([]string{"deploy/api"}, image...), ExitError, "belongs to Argo CD"},
-		"argo cd by label":      {labelled("argocd.argoproj.io/instance", "shop"), append([]string{"deploy/api"}, image...), ExitError, "--follow"},
+		"argo cd by label":      {labelled("argocd.argoproj.io/instance", "shop"), append([]string{"deploy/api"}, image...), ExitError, "then run `kubectl pace rollout deploy/api -n shop`"},
 		"flux":                  {labelled("kustomize.toolkit.fluxcd.io/name", "apps"), append([]string{"deploy/api"}, image...), ExitError, "belongs to Flux"},
 		"flux helm":             {labelled("helm.toolkit.fluxcd.io/name", "apps"), append([]string{"deploy/api"}, image...), ExitError, "HelmRelease"},
 		"helm":                  {annotated("meta.helm.sh/release-name", "api"), append([]string{"deploy/api"}, image...), ExitError, "belongs to Helm"},
@@ -212,7 +217,7 @@ func TestFollowEndsPaused(t *testing.T) {
 func agentSet() *appsv1.DaemonSet {
 	d := agents()
 	d.Namespace, d.Spec.Template.Spec.InitContainers = "shop", nil
-	d.Status = appsv1.DaemonSetStatus{DesiredNumberScheduled: 3, UpdatedNumberScheduled: 3, NumberReady: 3}
+	d.Status = appsv1.DaemonSetStatus{DesiredNumberScheduled: 3, UpdatedNumberScheduled: 3, NumberReady: 3, NumberAvailable: 3}
 	return d
 }
 
@@ -225,7 +230,7 @@ func TestRolloutWarnsOfAStatefulSetThatDeletesEveryPodFirst(t *testing.T) {
 		like := agentSet()
 		set := &appsv1.StatefulSet{ObjectMeta: like.ObjectMeta, Spec: appsv1.StatefulSetSpec{Selector: like.Spec.Selector, Template: like.Spec.Template}}
 		set.Spec.UpdateStrategy.Type = strategy
-		set.Status = appsv1.StatefulSetStatus{UpdatedReplicas: 1, ReadyReplicas: 1}
+		set.Status = appsv1.StatefulSetStatus{UpdatedReplicas: 1, ReadyReplicas: 1, AvailableReplicas: 1}
 		h, _ := prePullCluster(t, twoPulls(), v1alpha1.PrePullStatus{}, set)
 		h.expect(h.run("rollout", "sts/agent", "--restart"), ExitOK, "state=done")
 		if got := strings.Contains(h.err.String(), "sts/agent is unavailable until"); got != warns {

@@ -12,12 +12,10 @@ import (
 
 	"golang.org/x/term"
 
-	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/cli"
 	"github.com/pullpace/pace/plugin/internal/explain"
 	"github.com/pullpace/pace/plugin/internal/order"
-	"github.com/pullpace/pace/plugin/internal/tree"
 	"github.com/pullpace/pace/plugin/internal/workloads"
 	"github.com/pullpace/pace/plugin/progress"
 	"github.com/pullpace/pace/plugin/view"
@@ -28,8 +26,7 @@ type liveRollout struct {
 	*rolloutOptions
 	cluster   *cluster.Cluster
 	watch     *progress.Watch
-	reader    *tree.Reader
-	screen    cli.LiveScreen
+	follower  *follower
 	heldSince time.Time    // since when something of it waits; zero: nothing does
 	shown     view.Rollout // shown last
 }
@@ -40,19 +37,19 @@ const firstListsWithin = 10 * time.Second
 func (o *rolloutOptions) watch(ctx context.Context, c *cluster.Cluster, w workloads.Workload) (err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	l := &liveRollout{rolloutOptions: o, cluster: c, reader: tree.NewReader(o.s, c, o.Target), screen: cli.LiveScreen{S: o.s}}
+	l := &liveRollout{rolloutOptions: o, cluster: c, follower: o.newFollower(ctx, c, w.Deployment)}
 	// The first lists are retried until they succeed, so --max-wait must end them too.
 	giveUp := time.AfterFunc(max(o.maxWait, firstListsWithin), cancel)
 	l.watch, err = w.StartWatch(ctx, c.Client)
 	if err == nil && o.s.Env.Terminal { // lines of key=value pairs say nothing of nodes
-		err = l.reader.WatchNodes(ctx)
+		err = l.follower.reader.WatchNodes(ctx)
 	}
 	if !giveUp.Stop() {
-		o.s.Notef("%s and its pods could not be listed within --max-wait %s; %s", o.Target, o.maxWait, l.stillRunning())
+		o.s.Notef("%s and its pods could not be listed within --max-wait %s; %s", o.Target, o.maxWait, l.follower.patience.Remark)
 		return &cli.CodeError{Code: cli.ExitPaused}
 	}
 	if err != nil {
-		return o.s.StoppedWatching(ctx, l.stillRunning(), err)
+		return l.follower.stopped(ctx, err)
 	}
 	if o.s.Env.Terminal {
 		if keys, restore, err := o.s.Env.Keys(); err == nil {
@@ -61,11 +58,6 @@ func (o *rolloutOptions) watch(ctx context.Context, c *cluster.Cluster, w worklo
 		}
 	}
 	return l.run(ctx, nil)
-}
-
-// stillRunning says how to watch the rollout again.
-func (l *liveRollout) stillRunning() string {
-	return "the rollout continues: " + l.s.Program() + shell.Command(" rollout %s --follow -n %s", l.Target, l.cluster.Namespace)
 }
 
 // run shows every change until the rollout ends. On a terminal it draws at most twice a second.
@@ -80,7 +72,7 @@ func (l *liveRollout) run(ctx context.Context, keys <-chan byte) error {
 		}
 		select {
 		case <-ctx.Done():
-			return l.s.StoppedWatching(ctx, l.stillRunning(), ctx.Err())
+			return l.follower.stopped(ctx, ctx.Err())
 		case <-changed:
 			if l.s.Env.Terminal {
 				changed = nil // no further change until the next tick
@@ -89,7 +81,7 @@ func (l *liveRollout) run(ctx context.Context, keys <-chan byte) error {
 			changed = l.watch.Changed
 		case key := <-keys:
 			if quit := l.press(ctx, key, keys); quit {
-				return nil
+				return &cli.CodeError{Code: cli.ExitPaused}
 			}
 		}
 	}
@@ -101,8 +93,8 @@ func (l *liveRollout) update(ctx context.Context) (bool, error) {
 	if !ok {
 		return true, fmt.Errorf("%s was deleted", l.Target)
 	}
-	l.reader.Refresh(ctx)
-	tree := l.reader.OfRollout(ctx, world)
+	l.follower.reader.Refresh(ctx)
+	tree := l.follower.reader.OfRollout(ctx, world)
 	r, now := tree.Rollout, tree.At
 	r.HeldMax = l.shown.HeldMax
 	if r.New.Held == 0 && !r.Steps.Held() && r.HeldDeletion == nil {
@@ -117,17 +109,18 @@ func (l *liveRollout) update(ctx context.Context) (bool, error) {
 	if err := l.show(tree); err != nil {
 		return true, err
 	}
-	return l.s.WaitVerdict(r.State, cli.Patience{Started: l.reader.Started, Timeout: l.maxWait, Flag: "--max-wait", Remark: l.stillRunning()})
+	return l.follower.verdict(tree, world.Deployment)
 }
 
-// show draws the tree, or prints a line if something changed.
+// show draws the tree, or prints a line and sentences if something changed.
 func (l *liveRollout) show(tree view.Tree) error {
 	before := l.shown
 	l.shown = *tree.Rollout
-	switch {
-	case l.s.Env.Terminal:
+	if l.s.Env.Terminal {
 		return l.draw(tree)
-	case before.Same(l.shown):
+	}
+	defer l.follower.narrate(tree)
+	if before.Same(l.shown) {
 		return nil
 	}
 	return view.RolloutLine(l.s.Env.Out, l.shown, l.s.Style())
@@ -143,7 +136,7 @@ func (l *liveRollout) draw(tree view.Tree) error {
 	if err := errors.Join(view.TreePage(&page, tree, style), view.Keys(&page, style)); err != nil {
 		return err
 	}
-	return l.screen.Draw(page.String())
+	return l.follower.screen.Draw(page.String())
 }
 
 // press does what a key stands for. quit is true if the user wants to stop watching.
@@ -151,7 +144,7 @@ func (l *liveRollout) press(ctx context.Context, key byte, keys <-chan byte) (qu
 	world, exists := l.watch.World()
 	switch {
 	case key == 'q' || key == 3: // Ctrl-C is a key like any other here, not a signal
-		l.notef("stopped watching; %s", l.stillRunning())
+		l.notef("stopped watching; %s", l.follower.patience.Remark)
 		return true
 	case key == 'e' && exists:
 		l.printExplanation(ctx)
@@ -175,7 +168,7 @@ func (l *liveRollout) press(ctx context.Context, key byte, keys <-chan byte) (qu
 
 // notef prints a remark that stays: the next screen is drawn below it.
 func (l *liveRollout) notef(format string, args ...any) {
-	l.screen.Keep()
+	l.follower.screen.Keep()
 	fmt.Fprintf(l.s.Env.Out, "%s\r\n", l.s.InSameCluster(view.Clean(fmt.Sprintf(format, args...))))
 }
 
@@ -187,7 +180,7 @@ func (l *liveRollout) printExplanation(ctx context.Context) {
 	}
 	var page bytes.Buffer
 	_ = view.ExplanationPage(&page, e.Explanation, l.s.Style()) // writing to a buffer cannot fail
-	l.screen.Keep()
+	l.follower.screen.Keep()
 	_, _ = io.WriteString(l.s.Env.Out, strings.ReplaceAll(l.s.InSameCluster(page.String()), "\n", "\r\n"))
 }
 

@@ -43,7 +43,7 @@ func TestLiveScreen(t *testing.T) {
 	t.Parallel()
 	h := followedRollout(t)
 	h.typeKeys("q")
-	h.expect(h.run("rollout", "deploy/api", "--follow"), ExitOK, "deploy/api", "e explain   u undo", "stopped watching; the rollout continues")
+	h.expect(h.run("rollout", "deploy/api", "--follow"), ExitPaused, "deploy/api", "e explain   u undo", "stopped watching; the rollout continues")
 	for _, line := range strings.SplitAfter(h.out.String(), "\n") {
 		if line != "" && !strings.HasSuffix(line, "\r\n") {
 			t.Errorf("a line without carriage return, in raw mode: %q", line)
@@ -67,7 +67,7 @@ func TestLiveKeys(t *testing.T) {
 			t.Parallel()
 			h := followedRollout(t)
 			h.typeKeys(tc.keys)
-			h.expect(h.run("rollout", "deploy/api", "--follow"), ExitOK, tc.want)
+			h.expect(h.run("rollout", "deploy/api", "--follow"), ExitPaused, tc.want)
 		})
 	}
 }
@@ -76,7 +76,7 @@ func TestLiveReleaseKeepsTheReason(t *testing.T) {
 	t.Parallel()
 	h := followedRollout(t)
 	h.typeKeys("rcalm customers\rq")
-	h.expect(h.run("rollout", "deploy/api", "--follow"), ExitOK)
+	h.expect(h.run("rollout", "deploy/api", "--follow"), ExitPaused)
 	wantOrder(t, read(h, deployment("api")), v1alpha1.AnnotationOverride, v1alpha1.Order{By: "kim", Reason: "calm customers", At: now})
 }
 

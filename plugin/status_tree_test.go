@@ -100,7 +100,7 @@ func TestRolloutDrawsTheTreeWithinTheTerminal(t *testing.T) {
 	h.env.Terminal = true
 	h.env.Height = func() int { return height }
 	h.typeKeys("q")
-	h.expect(h.run("rollout", "deploy/api", "--follow"), ExitOK, "├─ late", "└─ no node yet", "q stop watching")
+	h.expect(h.run("rollout", "deploy/api", "--follow"), ExitPaused, "├─ late", "└─ no node yet", "q stop watching")
 	if frame, _, _ := strings.Cut(h.out.String(), "\x1b[J"); strings.Count(frame, "\n") >= height {
 		t.Errorf("a frame would scroll:\n%s", frame)
 	}

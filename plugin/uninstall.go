@@ -14,6 +14,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/docs"
@@ -194,6 +195,7 @@ func (o *uninstallOptions) remove(ctx context.Context, budgets []v1alpha1.PullBu
 			o.model.Resumed, err = setup.ResumeDisruption(ctx, o.c)
 			return err
 		},
+		func() error { return o.clearPolicyConditions(ctx) },
 		func() error { return o.addFoundBudgets(ctx) },
 		func() error { return o.delete(ctx, setup.StageRest) },
 		func() error { return o.delete(ctx, setup.StageCRD) },
@@ -203,6 +205,21 @@ func (o *uninstallOptions) remove(ctx context.Context, budgets []v1alpha1.PullBu
 		}
 	}
 	return setup.Remains(ctx, o.c, o.objects, &o.model.Left)
+}
+
+// clearPolicyConditions takes the conditions from the PacePolicies that stay. They would say that pods are still gated.
+func (o *uninstallOptions) clearPolicyConditions(ctx context.Context) error {
+	policies, err := cluster.Policies(ctx, o.c)
+	if meta.IsNoMatchError(err) {
+		return nil
+	}
+	patch := client.RawPatch(types.MergePatchType, []byte(`{"status":{"conditions":null}}`))
+	for i := range policies {
+		if err := o.c.Status().Patch(ctx, &policies[i], patch); client.IgnoreNotFound(err) != nil {
+			return fmt.Errorf("clearing the conditions of PacePolicy %q: %w", policies[i].Name, err)
+		}
+	}
+	return err
 }
 
 // endDeletionHolds lets held rollouts go on. They cannot wait for quota as gated pods do, because nothing denies a deletion once the

@@ -106,7 +106,7 @@ func (a *Ahead) backOff(now time.Time) {
 
 // Load is what limits the pulls of a rollout now.
 type Load struct {
-	// AtOnce is how many pods the rollout replaces at a time, and Wave is the policy's waves.size, or 0.
+	// AtOnce is how many pods the rollout replaces at a time, and Wave is the size of its waves, or 0.
 	AtOnce, Wave int
 	// Pulling counts the nodes that pull for the rollout, ahead or not.
 	Pulling int

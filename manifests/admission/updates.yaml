@@ -105,7 +105,7 @@ spec:
       variables.gated && variables.mayHold &&
       variables.newStatus.?conditions.orValue([]).filter(c, c.type == 'PodScheduled').map(c,
       c.status == 'False' && c.?reason.orValue('') in ['Unschedulable', 'SchedulingGated']) == [true] ?
-      ['pullpace.dev/Held', 'PodScheduled'] : ['pullpace.dev/Held']
+      ['pullpace.dev/Held', 'PodScheduled'] : ['pullpace.dev/Held', 'pullpace.dev/RolloutPaused']
   # A ReplicaSet lists as further owners the old pods that it awaits; see pacer-recreate. Its other owners stay, so it is never collected
   # for the sake of a pod.
   - {name: oldOwners, expression: "variables.old.metadata.?ownerReferences.orValue([])"}
@@ -178,7 +178,7 @@ spec:
     expression: >-
       variables.kind != 'Pod' || variables.status.all(k, k == 'nominatedNodeName' && variables.gated || k == 'conditions' &&
       (variables.mayHold || variables.held || 'pullpace.dev/release' in variables.oldAnnotations ||
-      variables.oldStatus.?conditions.orValue([]).exists(c, c.type == 'pullpace.dev/Held')) &&
+      variables.oldStatus.?conditions.orValue([]).exists(c, c.type in ['pullpace.dev/Held', 'pullpace.dev/RolloutPaused'])) &&
       sets.equivalent(variables.oldStatus.?conditions.orValue([]).filter(c, !(c.type in variables.podConditions)),
       variables.newStatus.?conditions.orValue([]).filter(c, !(c.type in variables.podConditions))))
   - message: "In the status of a node, Pace may change only its own condition."

@@ -1275,6 +1275,27 @@ spec:
                 - workloads
                 - worst
                 type: object
+              bootTimes:
+                description: BootTimes lists how long the nodes of each pool take
+                  to boot. Only the PullBudget whose name sorts first has them.
+                items:
+                  description: BootTime is how long before their quota Pace asks for
+                    the nodes of a pool.
+                  properties:
+                    pool:
+                      description: Pool is the name of the NodePool or node group.
+                      maxLength: 253
+                      type: string
+                    took:
+                      description: Took is the shortest time from a request for nodes
+                        until the first of them accepted pods.
+                      type: string
+                  required:
+                  - pool
+                  - took
+                  type: object
+                maxItems: 50
+                type: array
               conditions:
                 description: |-
                   Conditions are Ready, Reading, Flowing, OwnImageApart, Sufficient, PullSecretsPaced, NodesRequested

@@ -72,7 +72,8 @@ func TestArgoUnderstandsEveryAnswer(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			g := makeGate(t, !tc.follows, shop.Run("0", "", ""), shop.Run(workload.StepHealth, "", ""))
+			g := makeGate(t, !tc.follows, shop.Run("0", "", ""), shop.Run(workload.StepHealth, "", ""), shop.Rollout(0))
+			g.watch.See(shop.Rollout(0), false)
 			health := stepZero()
 			health.Index = workload.StepHealth
 			g.questions.wake = func() {

@@ -4,16 +4,12 @@
 package argo
 
 import (
-	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"time"
 
 	"golang.org/x/time/rate"
-	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
@@ -117,11 +113,20 @@ func (g *Gate) answer(r *http.Request) (answer Answer) {
 	if err != nil {
 		return Hold(core.Unverified, retryUnverified).Saying(err.Error())
 	}
+	step, ok := g.complete(r.Context(), step)
+	if !ok {
+		return Hold(core.Unverified, RetryLeader).Saying("Pace has not yet seen a Rollout with this uid")
+	}
 	waitingSince, ok := g.verify(r.Context(), step)
 	if !ok {
 		return Hold(core.Unverified, retryUnverified).Saying("no running AnalysisRun belongs to this step of this rollout")
 	}
-	return g.questions.ask(r.Context(), step, waitingSince)
+	answer = g.questions.ask(r.Context(), step, waitingSince)
+	freezes := step.Index == workload.StepHealth && answer.Reason == core.BreakerOpen
+	if (answer.Decision == workload.Abort || freezes) && !g.isCurrent(r.Context(), step) {
+		return Hold(core.Unverified, RetryLeader).Saying("the Rollout may have changed since Pace last saw it")
+	}
+	return answer
 }
 
 // MaxSaid bounds the message of an answer, so that the whole answer stays below a kilobyte.
@@ -131,58 +136,6 @@ const MaxSaid = 600
 func (a Answer) Saying(message string) Answer {
 	a.Message = wording.Cut(message, MaxSaid)
 	return a
-}
-
-// readQuestion reads which step a caller asks about. It wants every field, and ignores fields that it does not know.
-func readQuestion(body io.Reader) (workload.Step, error) {
-	var question struct {
-		Namespace, Rollout, UID, Hash string
-		Step                          json.RawMessage
-	}
-	if json.NewDecoder(io.LimitReader(body, 4<<10)).Decode(&question) != nil {
-		return workload.Step{}, errors.New("the request must be a JSON object of at most 4 KiB with namespace, rollout, uid, hash and step")
-	}
-	// Argo sends the step as text. Somebody who asks by hand may send a number.
-	var index string
-	if json.Unmarshal(question.Step, &index) != nil {
-		index = string(question.Step)
-	}
-	step := workload.Step{Namespace: question.Namespace, Rollout: question.Rollout, UID: types.UID(question.UID), Hash: question.Hash, Index: index}
-	for _, field := range []string{step.Namespace, step.Rollout, string(step.UID), step.Hash, step.Index} {
-		if field == "" || len(field) > 253 { // names of objects are not longer
-			return workload.Step{}, errors.New("namespace, rollout, uid, hash and step are all required")
-		}
-	}
-	return step, nil
-}
-
-// verify returns since when an AnalysisRun waits at a step. It returns false if there is none. A run that was created a
-// moment ago may be missing in the cache, so verify also asks the API server.
-func (g *Gate) verify(ctx context.Context, step workload.Step) (time.Time, bool) {
-	if since, ok := g.watch.waiting(step); ok {
-		return since, true
-	}
-	if !g.limiter.Allow() {
-		return time.Time{}, false
-	}
-	ctx, cancel := context.WithTimeout(ctx, time.Second)
-	defer cancel()
-	runs := workload.NewRuns()
-	selector, err := workload.RunsOf(step)
-	if err != nil {
-		log.FromContext(ctx).V(1).Info("caller of the gate not verified", "step", step.String(), "cause", err.Error())
-		return time.Time{}, false
-	}
-	if err := g.live.List(ctx, runs, client.InNamespace(step.Namespace), client.MatchingLabelsSelector{Selector: selector}); err != nil {
-		log.FromContext(ctx).V(1).Info("caller of the gate not verified", "step", step.String(), "cause", err.Error())
-		return time.Time{}, false
-	}
-	for i := range runs.Items {
-		if run, ok := workload.ReadRun(&runs.Items[i]); ok && run.Step == step && !run.Completed {
-			return run.Created, true
-		}
-	}
-	return time.Time{}, false
 }
 
 // Server returns a server for the gate without TLS: nobody can tell Argo's web provider to trust our authority, and

@@ -118,6 +118,45 @@ func TestWhoMayAsk(t *testing.T) {
 	}
 }
 
+// The cache is still at step 0, which was allowed. The API server knows that the Rollout waits at step 2.
+func TestTheUIDAloneNamesTheCurrentStep(t *testing.T) {
+	t.Parallel()
+	g := makeGate(t, true, shop.Rollout(2), shop.Run("2", "Running", ""))
+	current := stepZero()
+	current.Index = "2"
+	answerSoon(g, current, Hold(core.WaitingForBudget, 20))
+	if a := askAs(t, g, `{"uid":"r1"}`); a.Reason != core.Unverified {
+		t.Errorf("for a Rollout that Pace has not seen: %+v", a)
+	}
+	g.watch.See(shop.Rollout(0), false)
+	if a := askAs(t, g, `{"uid":"r1","namespace":"","rollout":"","hash":"","step":""}`); a.Reason != core.WaitingForBudget {
+		t.Errorf("answer %+v, want that for step 2", a)
+	}
+}
+
+func TestAnAbortIsOnlyForTheRevisionThatTheRolloutStillWants(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		field, value string
+		want         string
+	}{
+		"unchanged":                      {"currentPodHash", "v2", workload.Abort},
+		"corrected":                      {"currentPodHash", "v3", workload.Wait},
+		"Argo has not seen a correction": {"observedGeneration", "1", workload.Wait},
+	} {
+		live := shop.Rollout(0)
+		if err := unstructured.SetNestedField(live.Object, tc.value, "status", tc.field); err != nil {
+			t.Fatal(err)
+		}
+		g := makeGate(t, true, live, shop.Run("0", "Running", ""))
+		g.watch.See(shop.Rollout(0), false)
+		answerSoon(g, stepZero(), Answer{Decision: workload.Abort, Reason: core.ImageFailing})
+		if a := askAs(t, g, goodQuestion); a.Decision != tc.want {
+			t.Errorf("%s: answer %+v, want %s", name, a, tc.want)
+		}
+	}
+}
+
 func TestTheGateAlwaysAnswersWithAnObject(t *testing.T) {
 	t.Parallel()
 	run := shop.Run("0", "Running", "")

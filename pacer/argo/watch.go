@@ -4,6 +4,7 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/time/rate"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -17,16 +18,23 @@ import (
 type Watch struct {
 	bypassed func(workload.Bypass)
 
-	mu   sync.Mutex
-	runs map[types.NamespacedName]workload.Run // those that are not completed
+	mu       sync.Mutex
+	rollouts map[types.UID]knownRollout
+	runs     map[types.NamespacedName]workload.Run // those that are not completed
 	// bypasses learns of every change in its order: only the order shows how a Rollout went on.
 	bypasses *workload.Bypasses
+}
+
+// knownRollout is a Rollout as the cache has it.
+type knownRollout struct {
+	step  workload.Step
+	reads *rate.Limiter // bounds how often callers make the gate read it
 }
 
 // NewWatch returns a watch that has seen nothing. allowed reports whether we let a step go on. The watch calls
 // bypassed each time that a Rollout goes on past our gate.
 func NewWatch(allowed func(workload.Step) bool, bypassed func(workload.Bypass)) *Watch {
-	return &Watch{bypassed: bypassed, runs: map[types.NamespacedName]workload.Run{}, bypasses: workload.NewBypasses(allowed)}
+	return &Watch{bypassed: bypassed, rollouts: map[types.UID]knownRollout{}, runs: map[types.NamespacedName]workload.Run{}, bypasses: workload.NewBypasses(allowed)}
 }
 
 // See takes in a Rollout or an AnalysisRun. gone says that it was deleted.
@@ -44,6 +52,7 @@ func (w *Watch) See(object *unstructured.Unstructured, gone bool) {
 
 func (w *Watch) seeRollout(object *unstructured.Unstructured, gone bool) []workload.Bypass {
 	if gone {
+		delete(w.rollouts, object.GetUID())
 		w.bypasses.RolloutGone(object.GetUID())
 		return nil
 	}
@@ -52,7 +61,20 @@ func (w *Watch) seeRollout(object *unstructured.Unstructured, gone bool) []workl
 		log.Log.V(1).Info("Rollout not understood, so its steps are not paced", "rollout", client.ObjectKeyFromObject(object), "cause", err.Error())
 		return nil
 	}
+	known := w.rollouts[rollout.UID]
+	known.step = rollout.CurrentStep()
+	if known.reads == nil {
+		known.reads = rate.NewLimiter(1, 10)
+	}
+	w.rollouts[rollout.UID] = known
 	return w.bypasses.Rollout(rollout)
+}
+
+func (w *Watch) rollout(uid types.UID) (knownRollout, bool) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	known, found := w.rollouts[uid]
+	return known, found
 }
 
 func (w *Watch) seeRun(object *unstructured.Unstructured, gone bool) []workload.Bypass {

@@ -217,7 +217,7 @@ func newTurn(c turnConfig) *turn {
 			engines: engines, explainer: explainer, patchedAt: map[rolloutPatch]time.Time{}},
 		publisher: &status.Publisher{Client: c.client, Books: books, Namespace: c.Namespace, Version: c.Version},
 		books:     books, orders: orders, explainer: explainer,
-		alarms: status.NewAlarms(c.client, c.events, c.metrics), budgets: &status.Budgets{Client: c.client, Authorize: c.AuthorizeBudgets}, risks: &risks{},
+		pauses: status.NewPauses(c.client), alarms: status.NewAlarms(c.client, c.events, c.metrics), budgets: &status.Budgets{Client: c.client, Authorize: c.AuthorizeBudgets}, risks: &risks{},
 		obstacles: &obstacles{announcer: announcer, toldAt: map[workloadObstacle]time.Time{}},
 		heart:     &heartbeat.Writer{Client: c.client, Live: c.live, Lease: heartbeatKey(c.Namespace), Identity: c.Identity, Version: c.Version},
 		self:      client.ObjectKey{Namespace: c.Namespace, Name: c.Identity},

@@ -135,6 +135,11 @@ func TestAWorkloadIsToldThatItsImageFails(t *testing.T) {
 	if again := b.newEvents(); len(again) != 0 {
 		t.Errorf("told again: %q", again)
 	}
+	fails.Failing[0].Proven = true
+	a.Tell(t.Context(), b.turn.summary(fails))
+	if proof := b.newEvents(); len(proof) != 1 {
+		t.Errorf("of the proof it is said %q, want one Event", proof)
+	}
 	a.Tell(t.Context(), b.turn.summary(engine.Decision{}))
 	said = b.newEvents()
 	slices.Sort(said)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -136,7 +137,7 @@ func (s *rolloutSteps) holdAnswer(now time.Time, step workload.Step, hold engine
 		causes[0] = s.pausedBy(step, hold)
 	}
 	answer.Message = wording.Cut(wording.Hold("pod", hold, causes[0]), status.MaxQuote)
-	if why, bad := s.badImage(step, d); bad {
+	if why, bad := s.whyHopeless(step, d); bad {
 		answer.Decision, answer.Reason, answer.Message = workload.Abort, core.ImageFailing, why
 	}
 	return answer
@@ -157,29 +158,29 @@ func (s *rolloutSteps) pausedBy(step workload.Step, hold engine.Hold) string {
 	return fmt.Sprintf("%s: %s (%s)", wording.Reason(hold.Reason), order.Reason, order.By)
 }
 
-// badImage reports whether an image of a step cannot be pulled however long it waits, and what the kubelet says.
-func (s *rolloutSteps) badImage(step workload.Step, d engine.Decision) (string, bool) {
-	owner := workload.OwnerOfStep(step)
-	for _, failing := range d.Failing {
-		if failing.Workload != owner.String() || failing.Revision != step.Hash {
-			continue
+// whyHopeless reports whether the rollout of a step is given up because of its pulls, and what the kubelet says.
+func (s *rolloutSteps) whyHopeless(step workload.Step, d engine.Decision) (string, bool) {
+	owner := workload.OwnerOfStep(step).String()
+	for _, failing := range d.Rollouts {
+		if failing.Hopeless && failing.Workload == owner && failing.Revision == step.Hash {
+			return s.describe(failing), true
 		}
-		if !(feedback.Failure{Class: failing.Cause.Class}).OfWorkload() {
-			return "", false
-		}
-		return wording.Cut(status.FailingImage(s.objects.tracker, owner, step.Hash, failing.View), argo.MaxSaid), true
 	}
 	return "", false
 }
 
-// health answers how the pulls of a revision do: abort if one of its images cannot be pulled, wait while a registry
-// throttles it, and allow otherwise.
+func (s *rolloutSteps) describe(failing engine.FailingRollout) string {
+	return wording.Cut(status.FailingRollout(s.objects.tracker, failing), argo.MaxSaid)
+}
+
+// health answers how the pulls of a revision do: abort if they are hopeless, wait while a registry throttles them, and
+// allow otherwise. A mere pause is no reason to wait, because Argo then stops scaling the stable revision too.
 func (s *rolloutSteps) health(step workload.Step, d engine.Decision) argo.Answer {
 	tracker, owner := s.objects.tracker, workload.OwnerOfStep(step)
 	if rollout := tracker.RolloutOf(owner); rollout == nil || rollout.GetUID() != step.UID {
 		return argo.Hold(core.Unverified, argo.RetryLeader).Saying("Pace has not yet seen this rollout")
 	}
-	if why, bad := s.badImage(step, d); bad {
+	if why, bad := s.whyHopeless(step, d); bad {
 		return argo.Answer{Decision: workload.Abort, Reason: core.ImageFailing}.Saying(why)
 	}
 	throttled := func(pull tracking.FailingPull) bool { return pull.Class == feedback.Throttled }
@@ -215,7 +216,7 @@ const (
 	resumeRollout = `{"status":{"pauseConditions":null}}`
 	// abortRollout makes Argo go back, whatever its analyses say. Argo does not look at them while it waits for pods
 	// that cannot come, as with subset routing of Istio.
-	abortRollout = `{"status":{"abort":true}}`
+	abortRollout = `{"metadata":{"resourceVersion":%q},"status":{"abort":true}}`
 )
 
 // resumePaused resumes Rollouts that Argo paused because the analysis of a held step ended without a result. It does
@@ -247,16 +248,18 @@ func (s *rolloutSteps) answerChanged(runs []workload.Run) bool {
 	return allowed == len(runs)
 }
 
-// abortFailing aborts Rollouts with an image that cannot be pulled, if a policy says so.
+// abortFailing aborts Rollouts whose pulls are hopeless, if a policy says so.
 func (s *rolloutSteps) abortFailing(ctx context.Context, now time.Time, d engine.Decision) {
-	for _, failing := range d.Failing {
+	tracker := s.objects.tracker
+	for _, failing := range d.Rollouts {
 		owner, ok := workload.ParseOwner(failing.Workload)
-		if !ok || owner.Kind != workload.RolloutKind || !s.objects.tracker.ToAbort(owner, failing.Revision) {
+		if !ok || !failing.Hopeless || owner.Kind != workload.RolloutKind || !tracker.ToAbort(owner, failing.Revision) {
 			continue
 		}
-		why, bad := s.badImage(workload.Step{Namespace: owner.Namespace, Rollout: owner.Name, Hash: failing.Revision}, d)
-		if bad && s.patch(ctx, now, rolloutPatch{owner, abortRollout}) {
-			s.events.Eventf(s.objects.tracker.RolloutOf(owner), nil, corev1.EventTypeWarning, string(core.ImageFailing), "Abort", "%s", wording.Event("aborted: "+why))
+		// The patch fails if the Rollout has changed since, so that it never aborts the revision that corrects the image.
+		rollout := tracker.RolloutOf(owner)
+		if s.patch(ctx, now, rolloutPatch{owner, fmt.Sprintf(abortRollout, rollout.GetResourceVersion())}) {
+			s.events.Eventf(rollout, nil, corev1.EventTypeWarning, string(core.ImageFailing), "Abort", "%s", wording.Event("aborted: "+s.describe(failing)))
 		}
 	}
 }
@@ -271,7 +274,7 @@ func (s *rolloutSteps) patch(ctx context.Context, now time.Time, p rolloutPatch)
 	rollout.SetNamespace(p.Namespace)
 	rollout.SetName(p.Name)
 	err := s.client.Status().Patch(ctx, rollout, client.RawPatch(types.MergePatchType, []byte(p.patch)), client.FieldOwner(v1alpha1.FieldManager))
-	if err != nil {
+	if err != nil && !apierrors.IsConflict(err) {
 		log.FromContext(ctx).Error(err, "Rollout not updated; check that the ClusterRole pacer-rollouts-act exists", "rollout", p.String())
 	}
 	return err == nil

@@ -272,7 +272,7 @@ func TestHealthOfARollout(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			b := makeBench(t, interceptor.Funcs{}, onSixNodes(shop.Budget(100))...)
+			b := makeBench(t, interceptor.Funcs{}, onSixNodes(shop.Budget(100), shop.Rollout(1))...)
 			if tc.reason == core.ImageFailing {
 				b.registry.missing = "docker.io/acme/web:2"
 			}
@@ -286,6 +286,25 @@ func TestHealthOfARollout(t *testing.T) {
 				t.Errorf("answer %+v, want %s for %s with %q", a, tc.want, tc.reason, tc.words)
 			}
 		})
+	}
+}
+
+// A certificate error proves nothing about the image.
+func TestACanaryThatFailsForAWholeWindowIsAborted(t *testing.T) {
+	t.Parallel()
+	b := makeBench(t, interceptor.Funcs{}, onSixNodes(shop.Budget(100), shop.Rollout(1))...)
+	b.argo(shop.Rollout(1), shop.Run(workload.StepHealth, "", ""))
+	b.turn.feed.put(canaryPod(1, func(p *corev1.Pod) {
+		p.Spec.NodeName = "n1"
+		failure := &corev1.ContainerStateWaiting{Reason: "ErrImagePull", Message: "tls: failed to verify certificate: x509: certificate signed by unknown authority"}
+		p.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "app", State: corev1.ContainerState{Waiting: failure}}}
+	}), false)
+	b.mustTake(time.Second)
+	for _, want := range []string{workload.Allow, workload.Abort} { // the default window is 2 minutes
+		b.mustTake(70 * time.Second)
+		if a := b.ask(workload.StepHealth); a.Decision != want {
+			t.Errorf("answer %+v, want %s", a, want)
+		}
 	}
 }
 
@@ -437,7 +456,7 @@ func TestABadImageIsAbortedWhereAPolicySaysSo(t *testing.T) {
 			}
 			var want []string
 			for range tc.want {
-				want = append(want, `status shop/web {"status":{"abort":true}}`)
+				want = append(want, `status shop/web {"metadata":{"resourceVersion":"`+tc.rollout.GetResourceVersion()+`"},"status":{"abort":true}}`)
 			}
 			if diff := cmp.Diff(want, patches); diff != "" {
 				t.Errorf("writes (-want +got):\n%s", diff)

@@ -82,6 +82,7 @@ type turn struct {
 	orders        *status.Orders
 	explainer     *status.Explainer
 	alarms        *status.Alarms
+	pauses        *status.Pauses
 	budgets       *status.Budgets
 	risks         *risks
 	concentration concentration
@@ -183,6 +184,7 @@ func (t *turn) begin(ctx context.Context) error {
 		state.Accounts = append(state.Accounts, budgets.Items[i].States()...)
 		state.Evictions = append(state.Evictions, budgets.Items[i].EvictionRecords()...)
 		state.ScaleUps = append(state.ScaleUps, budgets.Items[i].ScaleUpRecords()...)
+		state.BootTimes = append(state.BootTimes, budgets.Items[i].BootTimes()...)
 	}
 	t.engines.shadow.restore(policies.Items)
 	now := t.clock.Now()
@@ -346,6 +348,7 @@ func (t *turn) report(ctx context.Context, now time.Time, d engine.Decision) err
 	t.risks.update(now, t.objects, t.engines.acting.Engine)
 	summary := t.summary(d)
 	t.alarms.Tell(ctx, summary)
+	t.pauses.Show(ctx, tracker, d)
 	t.budgets.Set(d, tracker)
 	t.steps.answer(now, d)
 	t.steps.resumePaused(ctx, now)

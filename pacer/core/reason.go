@@ -89,7 +89,7 @@ var reasons = []ReasonInfo{
 	{NodeHeld, Held, "a new node needs the next available quota for its DaemonSets", "wait until the new node has pulled its images"},
 	{WaitingForNode, Held, "no node has capacity, so Pace has asked the autoscaler for nodes and will choose which images each one pulls", "wait for the new nodes. `kubectl pace status` shows whether they are coming, and when Pace releases the pods if none comes"},
 	{WaitingForOldPod, Held, "the pod that it replaces still runs, or blocks the node that has its images", "run `kubectl pace explain` on the Deployment to see why the old pod is kept"},
-	{ImageFailing, Held, "an image of this revision cannot be pulled, and waiting does not change that", "correct the image or its pull secret. Pace then continues by itself. To continue now: `kubectl pace resume --reason`"},
+	{ImageFailing, Held, "the pulls of this revision fail, so its rollout is paused", "correct the image or its pull secret, or undo the rollout. One successful pull ends the pause. To continue now: `kubectl pace resume --reason`"},
 	{Paused, Held, "a user paused it", "`kubectl pace resume --reason`"},
 	{ForeignGate, Held, "the pod has another controller's scheduling gate", "wait for the other controller to remove its scheduling gate"},
 	{ReleaseRefused, Held, "the API server rejected Pace's update to release the pod or node", "exempt Pace's service accounts from the policy that the error names. To start now with your own permissions: `kubectl pace expedite --now --reason`"},

@@ -99,7 +99,9 @@ func ReleasedAt(p *corev1.Pod) time.Time {
 	return releaseMark(p).Time
 }
 
-// Forget removes the condition that explains a hold, and returns how many there were.
+// Forget removes the conditions that explain a hold or a pause, and returns how many there were.
 func Forget(pod *corev1.Pod) int {
-	return drop(&pod.Status.Conditions, func(c corev1.PodCondition) bool { return c.Type == v1alpha1.ConditionHeld })
+	return drop(&pod.Status.Conditions, func(c corev1.PodCondition) bool {
+		return c.Type == v1alpha1.ConditionHeld || c.Type == v1alpha1.ConditionRolloutPaused
+	})
 }

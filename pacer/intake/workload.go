@@ -61,6 +61,11 @@ func (w *Workload[T]) GoesBack(r *Revision[T]) bool {
 	return underWay
 }
 
+// RollsOut is [engine.Group.RollsOut].
+func (w *Workload[T]) RollsOut(r *Revision[T]) bool {
+	return !w.Settled && w.Current(r) && !w.GoesBack(r)
+}
+
 // KeepsOldPods reports whether a rollout to a revision must keep its old pods while the new ones may wait. A rollback need not, as
 // its pods go to nodes that have their images. imagesGone reports whether no node does: then it waits like any other rollout.
 func (w *Workload[T]) KeepsOldPods(r *Revision[T], imagesGone func() bool) bool {

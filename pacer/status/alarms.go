@@ -31,7 +31,7 @@ type Alarms struct {
 	// These have what the last Events told.
 	accounts map[core.AccountID]feedback.View
 	strains  map[core.AccountID]feedback.Strain
-	failing  map[culprit]feedback.View
+	failing  map[culprit]engine.Failing
 	warnings map[warning]bool // false: its Event is not recorded yet
 }
 
@@ -135,7 +135,7 @@ func (a *Alarms) tellAccount(t *Turn, id core.AccountID, before, now feedback.Vi
 }
 
 func (a *Alarms) tellFailing(ctx context.Context, t *Turn) {
-	now := map[culprit]feedback.View{}
+	now := map[culprit]engine.Failing{}
 	ourNodes := sync.OnceValue(func() map[core.NodeID]bool { return nodesFailingOptedInPods(t.Tracker) })
 	for _, f := range t.Decision.Failing {
 		owner, ok := workload.ParseOwner(f.Workload)
@@ -149,15 +149,15 @@ func (a *Alarms) tellFailing(ctx context.Context, t *Turn) {
 		if f.Node != "" && !known && !ourNodes()[f.Node] {
 			continue
 		}
-		isTold := known && before.Cause.Class == f.Cause.Class
+		isTold := known && before.Cause.Class == f.Cause.Class && before.Proven == f.Proven
 		// If the object is not in the cache yet, a later turn records the Event.
 		if isTold || a.tellFails(ctx, t, key, f.View) {
-			now[key] = f.View
+			now[key] = f
 		}
 	}
 	for key, before := range a.failing {
 		if _, fails := now[key]; !fails {
-			a.tellRecovers(ctx, t, key, before)
+			a.tellRecovers(ctx, t, key, before.View)
 		}
 	}
 	a.failing = now

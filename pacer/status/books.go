@@ -96,6 +96,7 @@ func (b *Books) Write(ctx context.Context, now time.Time, t *Turn, booked bool) 
 	}
 	evictions := evictionsByBudget(t)
 	scaleUps := scaleUpsByBudget(t)
+	firstBudget := t.firstBudget()
 	holds := sync.OnceValue(func() map[string][]workloadHold { return holdsByBudget(t) })
 	ownImages := ownImagesOf(ctx, b.client, t)
 	foundInUse := sync.OnceValue(t.Tracker.FoundInUse)
@@ -115,6 +116,9 @@ func (b *Books) Write(ctx context.Context, now time.Time, t *Turn, booked bool) 
 		next := v1alpha1.PullBudgetStatus{ObservedGeneration: budget.Generation, Conditions: slices.Clone(last.status.Conditions), Overrides: b.orders.overrides[name],
 			AtRisk: v1alpha1.AtRiskOf(t.Risks[name]), Crowded: v1alpha1.NewCrowdedStatus(crowded[name]),
 			NotEvicted: v1alpha1.NewNotEvictedStatus(notEvicted[name]), Evictions: evictions[name], ScaleUps: scaleUpStatuses}
+		if name == firstBudget {
+			next.BootTimes = v1alpha1.NewBootTimes(t.State.BootTimes)
+		}
 		next.Holds = holdsStatus(now, t, holds()[name], last.status.Holds)
 		for _, id := range t.Tracker.Accounts(name) {
 			view := views[id]
@@ -203,8 +207,9 @@ func (b *Books) writeBudget(ctx context.Context, now time.Time, name string, las
 		NotEvicted           *v1alpha1.NotEvictedStatus     `json:"notEvicted"`
 		Evictions            []v1alpha1.WorkloadEvictions   `json:"evictions"`
 		ScaleUps             []v1alpha1.ScaleUpStatus       `json:"scaleUps"`
+		BootTimes            []v1alpha1.BootTime            `json:"bootTimes"`
 		Holds                *v1alpha1.HoldsStatus          `json:"holds"`
-	}{next, next.Accounts, next.AnonymousPullSecrets, next.NotEvicted, next.Evictions, next.ScaleUps, next.Holds}})))
+	}{next, next.Accounts, next.AnonymousPullSecrets, next.NotEvicted, next.Evictions, next.ScaleUps, next.BootTimes, next.Holds}})))
 	target := &v1alpha1.PullBudget{ObjectMeta: metav1.ObjectMeta{Name: name}}
 	err := b.client.Status().Patch(ctx, target, patch, client.FieldOwner(v1alpha1.FieldManager))
 	switch {
@@ -233,7 +238,7 @@ func (b *Books) writePolicies(ctx context.Context, now time.Time, t *Turn) error
 		if watched := t.Shadows[name]; watched != nil {
 			s.Shadow = watched
 		}
-		setConditions(&s.Conditions, policy.Generation, now, readyCondition("PacePolicy", name, t), slippedCondition(*s))
+		setConditions(&s.Conditions, policy.Generation, now, readyCondition("PacePolicy", name, t), appliesCondition(older[name]), slippedCondition(*s))
 		setIf := func(applies bool, c metav1.Condition) {
 			if applies {
 				setConditions(&s.Conditions, policy.Generation, now, c)
@@ -246,8 +251,8 @@ func (b *Books) writePolicies(ctx context.Context, now time.Time, t *Turn) error
 		setIf(holds && !withheld, nodesCondition(name, t))
 		setIf(withheld, newCondition(v1alpha1.ConditionPacingWithheld, "True", "InstalledWithoutPacing",
 			"Pace only pulls first, because it was installed with --without-pacing (chart value pacing=false, component without-pacing); set pullFirst.only, or install it with --without-pacing=false"))
-		setIf(older[name] != "", newCondition("Overlapped", "True", "OlderRules",
-			fmt.Sprintf("PacePolicy %q is older and takes precedence for pods that both select; narrow one of the selectors", older[name])))
+		setIf(older[name].Older != "", newCondition("Overlapped", "True", "OlderRules",
+			fmt.Sprintf("PacePolicy %q is older and takes precedence for pods that both select; narrow one of the selectors", older[name].Older)))
 		setIf(len(unpaced) > 0, unpacedCondition(unpaced, t.Budgets))
 		setIf(len(unknown) > 0, unknownRegistryCondition(unknown))
 		b.prover.fill(policy.Generation, s)

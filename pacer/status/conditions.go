@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pullpace/pace/internal/kube/ruleset"
+	"github.com/pullpace/pace/internal/kube/tracking"
 	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
@@ -33,6 +34,15 @@ func readyCondition(kind, name string, t *Turn) metav1.Condition {
 		}
 	}
 	return newCondition("Ready", "True", "Valid", "in use")
+}
+
+func appliesCondition(overlap tracking.Overlap) metav1.Condition {
+	if !overlap.Complete {
+		return newCondition(v1alpha1.ConditionApplies, "True", "InEffect", "it applies to the pods that it selects, unless an older policy does")
+	}
+	return newCondition(v1alpha1.ConditionApplies, "False", "OlderRules", fmt.Sprintf(
+		"it applies to no pod, because PacePolicy %q is older and selects them too. Exclude them there. For the waves of one workload, use the annotations %s and %s",
+		overlap.Older, v1alpha1.AnnotationWaveSize, v1alpha1.AnnotationCanary))
 }
 
 func slippedCondition(s v1alpha1.PacePolicyStatus) metav1.Condition {

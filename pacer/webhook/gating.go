@@ -197,7 +197,10 @@ func (w *Webhook) judge(ctx context.Context, pod *corev1.Pod, ns *corev1.Namespa
 // caseOf returns what is known of a new pod.
 func (w *Webhook) caseOf(ctx context.Context, pod *corev1.Pod, ns *corev1.Namespace) ruleset.Case {
 	c := ruleset.Case{Pod: pod, Namespace: ns, Gated: w.gated.in(pod.Namespace), Hopeless: map[string]bool{}}
-	c.Deployment = w.deploymentOf(ctx, pod)
+	var set *appsv1.ReplicaSet
+	if c.Deployment, set = w.deploymentOf(ctx, pod); c.Deployment != nil {
+		c.RolledOut = workload.IsSettled(c.Deployment) && workload.Revision(set) == workload.Revision(c.Deployment)
+	}
 	var budgets v1alpha1.PullBudgetList
 	if tryList(ctx, w.Client, &budgets, client.UnsafeDisableDeepCopy) {
 		for i := range budgets.Items {
@@ -224,16 +227,17 @@ func (w *Webhook) warmRoom(pod *corev1.Pod) int {
 	return room / 10
 }
 
-// deploymentOf returns the Deployment that a pod belongs to, or nil. A new Deployment often makes pods before the
+// deploymentOf returns the Deployment that a pod belongs to, or nil, and its ReplicaSet, which is empty if the
+// cache lacks it. A new Deployment often makes pods before the
 // cache has it, or while the cache still has an older one of that name. So it goes by the UID that the ReplicaSet
 // has.
-func (w *Webhook) deploymentOf(ctx context.Context, pod *corev1.Pod) *appsv1.Deployment {
+func (w *Webhook) deploymentOf(ctx context.Context, pod *corev1.Pod) (*appsv1.Deployment, *appsv1.ReplicaSet) {
 	owner := workload.OwnerOf(pod)
 	if owner.Kind != "Deployment" {
-		return nil
+		return nil, nil
 	}
 	var set appsv1.ReplicaSet
 	key := client.ObjectKey{Namespace: pod.Namespace, Name: metav1.GetControllerOf(pod).Name}
 	tryGet(ctx, w.Client, key, &set, client.UnsafeDisableDeepCopy) // without it any UID matches
-	return find[appsv1.Deployment](ctx, w, client.ObjectKey{Namespace: owner.Namespace, Name: owner.Name}, ownerUID(&set))
+	return find[appsv1.Deployment](ctx, w, client.ObjectKey{Namespace: owner.Namespace, Name: owner.Name}, ownerUID(&set)), &set
 }

@@ -30,8 +30,11 @@ const maxWarnings = 3
 
 // warn tells whoever writes a workload how many pulls its pods need, whether they wait, and until when. People
 // without the plugin see nothing else of Pace. It changes nothing.
-func (w *Webhook) warn(ctx context.Context, req admission.Request) admission.Response {
+func (w *Webhook) warn(ctx context.Context, req admission.Request) (response admission.Response) {
 	object, next, pods, err := w.readTemplate(req, req.Object)
+	if object != nil {
+		defer func() { response = response.WithWarnings(ignoredWaves(object)...) }()
+	}
 	_, old, oldPods, errOld := w.readTemplate(req, req.OldObject)
 	if err := errors.Join(err, errOld); err != nil {
 		log.FromContext(ctx).Error(err, "object not decoded, admitted unchanged", "kind", req.Kind.Kind)
@@ -69,6 +72,16 @@ func (w *Webhook) warn(ctx context.Context, req admission.Request) admission.Res
 		texts = append(texts, helmGivesUp(quote)...)
 	}
 	return admission.Allowed("").WithWarnings(texts...)
+}
+
+// ignoredWaves names the annotations for waves that have no valid value.
+func ignoredWaves(object client.Object) (texts []string) {
+	if _, err := v1alpha1.OwnWaves(object.GetAnnotations()); err != nil {
+		for line := range strings.SplitSeq(err.Error(), "\n") {
+			texts = append(texts, "pace: "+line)
+		}
+	}
+	return texts
 }
 
 // addServiceAccountSecrets adds to a template the pull secrets that the newest pod of its workload got from the

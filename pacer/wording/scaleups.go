@@ -14,20 +14,16 @@ func ScaleUp(s engine.ScaleUp, clock func(time.Time) string) string {
 	registry := Registry(string(s.Account))
 	deadline := clock(s.Deadline)
 	waiting := Plural(s.Waiting, "pod") + ByCount(s.Waiting, " waits", " wait")
-	allIsWell := ""
-	if len(s.Unguarded) == 0 { // otherwise the advice for those pods follows
-		allIsWell = " No action is needed."
-	}
 	switch s.State {
 	case engine.ScaleUpWaitingForQuota:
 		return fmt.Sprintf("%s for new nodes. Pace requests the nodes once %s has quota for their pulls. The first hold expires by %s. "+
 			"To start sooner, use credentials with a higher rate limit, or a mirror.", waiting, registry, deadline)
 	case engine.ScaleUpNodesRequested:
-		return fmt.Sprintf("%s for new nodes, and Pace has asked the autoscaler for %s. If no node is on its way by %s, Pace releases the pods.%s",
-			waiting, requestedNodes(s), deadline, allIsWell)
+		return fmt.Sprintf("%s for new nodes, and Pace has asked the autoscaler for %s. If no node is on its way by %s, Pace releases the pods.",
+			waiting, requestedNodes(s), deadline)
 	case engine.ScaleUpNodesComing:
 		return fmt.Sprintf("%s for nodes that are starting. Pace groups the pods on these nodes to save pulls from %s, "+
-			"or releases them at %s if no further node arrives.%s", waiting, registry, deadline, allIsWell)
+			"or releases them at %s if no further node arrives.", waiting, registry, deadline)
 	case engine.ScaleUpUnanswered:
 		return fmt.Sprintf("No node came for the gated pods, so Pace released them, and %s may throttle their pulls. "+
 			"If no node comes by %s either, check the autoscaler's log and the pool's limits.", registry, deadline)

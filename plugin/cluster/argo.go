@@ -33,6 +33,8 @@ type Argo struct {
 	Promotion      string   // the analysis before the promotion of a blue-green rollout; empty if there is none
 	Gated          bool     // a step or the promotion asks Pace's gate
 	Source         string   // the Deployment that has the pod template; empty if the Rollout has its own
+	// sourceGeneration is the generation of that Deployment when it was read.
+	sourceGeneration int64
 }
 
 // AsksGate reports whether an analysis uses the template with which Pace makes a rollout wait.
@@ -82,6 +84,7 @@ func ArgoOf(ctx context.Context, c client.Reader, namespace, name string) (*Argo
 		return nil, fmt.Errorf("rollout/%s refers to another workload: %w", name, err)
 	}
 	a.Template = d.Spec.Template
+	a.sourceGeneration = d.Generation
 	a.Typed.Spec.Selector = cmp.Or(a.Typed.Spec.Selector, d.Spec.Selector)
 	return a, nil
 }
@@ -119,12 +122,16 @@ func (a *Argo) Later(u *unstructured.Unstructured) (*Argo, error) {
 		return next, err
 	}
 	next.Template = a.Template
+	next.sourceGeneration = a.sourceGeneration
 	next.Typed.Spec.Selector = cmp.Or(next.Typed.Spec.Selector, a.Selector())
 	return next, nil
 }
 
-// Observed reports whether Argo's controller has seen the last change.
-func (a *Argo) Observed() bool { return a.observed() == a.Object.GetGeneration() }
+// IsComplete reports whether the newest template serves.
+func (a *Argo) IsComplete() bool {
+	seen, _ := strconv.ParseInt(a.Typed.Status.WorkloadObservedGeneration, 10, 64) // 0 without a Deployment
+	return a.Phase == string(rollouts.RolloutPhaseHealthy) && a.Hash == a.Stable && seen >= a.sourceGeneration
+}
 
 func (a *Argo) observed() int64 {
 	n, _ := strconv.ParseInt(a.Typed.Status.ObservedGeneration, 10, 64) // 0 if Argo has written no number yet

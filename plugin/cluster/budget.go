@@ -15,6 +15,7 @@ import (
 
 	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/plugin/view"
 )
@@ -86,6 +87,10 @@ func budgetRows(b *v1alpha1.PullBudget) []view.Budget {
 			row.Limit, row.Remaining, row.WindowSeconds, row.Available = &a.Limit, &a.Remaining, int64(a.Window.Seconds()), map[string]int64{}
 			for _, class := range a.Available {
 				row.Available[class.Class] = class.Units
+			}
+			if declared { // no probe reports it, so it is what the controller has counted
+				row.Declared = true
+				row.Remaining = new(min(a.Limit, row.Available[core.ClassRollout.String()]+a.Reserved+a.UngatedDemand))
 			}
 		}
 		if a.Breaker != nil {

@@ -71,15 +71,20 @@ func RollbackTo(kept *corev1.Pod, revision int64) string {
 // RollbackFor is [RollbackTo] for the tool that manages the workload. It returns nothing for Argo CD and Flux, which would undo any
 // command: their rollback is a commit.
 func RollbackFor(ctx context.Context, c client.Reader, kept *corev1.Pod) string {
-	owner := workload.OwnerOf(kept)
+	return rollbackWith(ctx, c, kept, revisionOfPod(ctx, c, kept))
+}
+
+// rollbackWith is [RollbackFor] for the workload of any pod. revision is the one to return to.
+func rollbackWith(ctx context.Context, c client.Reader, pod *corev1.Pod, revision int64) string {
+	owner := workload.OwnerOf(pod)
 	workload := Kind(owner.Kind).Metadata()
-	_ = c.Get(ctx, client.ObjectKey{Namespace: kept.Namespace, Name: owner.Name}, workload) // without it, no tool is known
+	_ = c.Get(ctx, client.ObjectKey{Namespace: pod.Namespace, Name: owner.Name}, workload) // without it, no tool is known
 	notes := workload.GetAnnotations()
 	switch tool, release := ManagedBy(workload).Tool, notes["meta.helm.sh/release-name"]; {
 	case tool == "Helm" && release != "" && !strings.HasPrefix(release, "-"):
-		return shell.Command("helm rollback %s -n %s", release, cmp.Or(notes["meta.helm.sh/release-namespace"], kept.Namespace))
+		return shell.Command("helm rollback %s -n %s", release, cmp.Or(notes["meta.helm.sh/release-namespace"], pod.Namespace))
 	case tool == "Helm", tool == "":
-		return RollbackTo(kept, revisionOfPod(ctx, c, kept))
+		return RollbackTo(pod, revision)
 	}
 	return ""
 }

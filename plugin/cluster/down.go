@@ -44,8 +44,8 @@ type DownSearch struct {
 	// Namespace is where to look; "" is all.
 	Namespace string
 	Now       time.Time
-	// Pods are all pods, if the caller has listed them already.
-	Pods *[]corev1.Pod
+	// Pods has at least the Pending pods.
+	Pods []corev1.Pod
 	// HoldOf returns the hold of a gated pod.
 	HoldOf func(*corev1.Pod) Hold
 	// Blocked are the workloads that wait for a registry that is down. They include Running pods whose restart needs a pull.
@@ -54,10 +54,7 @@ type DownSearch struct {
 
 // Find returns the services that are down, first those whose pulls fail, and then those that have waited longest.
 func (s DownSearch) Find(ctx context.Context) ([]view.Down, error) {
-	waiting, err := s.waitingPods(ctx)
-	if err != nil {
-		return nil, err
-	}
+	waiting := s.waitingPods()
 	workloads, err := s.readWorkloads(ctx, slices.Collect(maps.Keys(waiting)))
 	if err != nil {
 		return nil, err
@@ -89,18 +86,25 @@ func isService(kind Kind) bool {
 	return kind == Deployment || kind == StatefulSet || kind == DaemonSet || kind == Rollout
 }
 
+// PendingPods returns the Pending pods of a namespace, or of all if it is empty.
+func PendingPods(ctx context.Context, c client.Reader, namespace string) ([]corev1.Pod, error) {
+	return List(ctx, c, "pods", &corev1.PodList{}, func(*corev1.Pod) bool { return true },
+		client.InNamespace(namespace), client.MatchingFields{"status.phase": string(corev1.PodPending)})
+}
+
 // waitingPods returns the pods of services that may wait for a pull.
-func (s DownSearch) waitingPods(ctx context.Context) (map[workloadKey][]*corev1.Pod, error) {
+func (s DownSearch) waitingPods() map[workloadKey][]*corev1.Pod {
 	waiting := map[workloadKey][]*corev1.Pod{}
-	err := s.eachPending(ctx, func(pod *corev1.Pod) {
+	for i := range s.Pods {
+		pod := &s.Pods[i]
+		if pod.Status.Phase != corev1.PodPending || cmp.Or(s.Namespace, pod.Namespace) != pod.Namespace {
+			continue
+		}
 		owner := workload.OwnerOf(pod)
 		if isService(Kind(owner.Kind)) && pod.DeletionTimestamp == nil && (gate.Gated(pod) || inspect.PullFails(pod) || s.startsSlowly(pod)) {
 			key := workloadKey{pod.Namespace, Target{Kind(owner.Kind), owner.Name}}
 			waiting[key] = append(waiting[key], pod)
 		}
-	})
-	if err != nil {
-		return nil, fmt.Errorf("listing pods: %w", err)
 	}
 	for _, b := range s.Blocked {
 		target, err := ParseTarget(b.Workload)
@@ -108,19 +112,7 @@ func (s DownSearch) waitingPods(ctx context.Context) (map[workloadKey][]*corev1.
 			waiting[key] = nil
 		}
 	}
-	return waiting, nil
-}
-
-func (s DownSearch) eachPending(ctx context.Context, visit func(*corev1.Pod)) error {
-	if s.Pods == nil {
-		return Each(ctx, s.Client, &corev1.PodList{}, visit, client.InNamespace(s.Namespace), client.MatchingFields{"status.phase": string(corev1.PodPending)})
-	}
-	for i := range *s.Pods {
-		if pod := &(*s.Pods)[i]; pod.Status.Phase == corev1.PodPending && cmp.Or(s.Namespace, pod.Namespace) == pod.Namespace {
-			visit(pod)
-		}
-	}
-	return nil
+	return waiting
 }
 
 // startsSlowly reports whether a pod has a node, and should have started by now. Only Events tell whether it waits for a pull.

@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
-	"strconv"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -32,10 +31,7 @@ func StepsOf(ctx context.Context, c client.Reader, a *Argo) (*view.Steps, error)
 // At returns the current step of the Rollout and the gate's last answer to it. It returns nil if there is neither.
 func (a *Argo) At(runs []unstructured.Unstructured) *view.Steps {
 	s := &view.Steps{Paused: a.Paused, Words: a.Message}
-	step := workload.Step{Namespace: a.Namespace, Rollout: a.Name, UID: a.UID, Hash: a.Hash, Index: strconv.Itoa(a.Index)}
-	if a.Promotion != "" {
-		step.Index = workload.StepPrePromotion
-	}
+	step := a.CurrentStep()
 	switch {
 	case a.Aborted:
 	case a.Index >= 0 && a.Index < len(a.Steps):
@@ -47,7 +43,7 @@ func (a *Argo) At(runs []unstructured.Unstructured) *view.Steps {
 		s.Gate = lastAnswer(runs, step)
 	}
 	step.Index = workload.StepHealth
-	if h := lastAnswer(runs, step); h != nil && (h.Decision == workload.Wait || h.Decision == workload.Abort) {
+	if h := lastAnswer(runs, step); h != nil && (h.Decision == workload.Wait || h.Decision == workload.Abort || h.Error != "" && !a.Settled()) {
 		s.Health = h
 	}
 	if s.Name == "" && s.Health == nil {
@@ -67,6 +63,7 @@ func lastAnswer(runs []unstructured.Unstructured, step workload.Step) (g *view.S
 		g = &view.StepGate{}
 		_ = json.Unmarshal([]byte(run.Answer), g) // empty before the first answer
 		g.Decision, g.AskedAt, g.Since = run.Decision, run.At, run.Created
+		g.Error = run.Error
 	}
 	return g
 }
@@ -95,10 +92,11 @@ func HeldSteps(ctx context.Context, c client.Reader, namespace string) (held []v
 		g := view.HeldGroup{Namespace: a.Namespace, Workload: Target{Rollout, a.Name}.String()}
 		var gate *view.StepGate
 		switch {
-		case s.Held() && s.Of > 0:
-			g.Step, gate = strconv.Itoa(s.Number), s.Gate
+		case s.Unanswered():
+			g.Step, gate = s.StepName(), s.Gate
+			gate.Message = gate.Unreachable()
 		case s.Held():
-			g.Step, gate = workload.StepPrePromotion, s.Gate
+			g.Step, gate = s.StepName(), s.Gate
 		case s.Frozen():
 			g.Step, gate = workload.StepHealth, s.Health
 		default:

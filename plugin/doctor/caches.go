@@ -31,6 +31,11 @@ func (e *exam) isRelayed(f failure) bool {
 	return mayBeQuoted && !registries.IsOrigin(f.host) && e.relays(f.host)
 }
 
+// isKnownCache reports whether more than the wording of its 429s shows that a host is a cache.
+func (e *exam) isKnownCache(host string) bool {
+	return e.upstreamOf(host) != "" || slices.ContainsFunc(e.throttledBy(host), func(f failure) bool { return f.Kind == feedback.KindUpstream })
+}
+
 // upstreamOf returns the registry that a PullBudget declares to be behind a cache, or "".
 func (e *exam) upstreamOf(cache string) string {
 	for _, b := range e.Budgets {

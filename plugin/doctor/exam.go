@@ -34,17 +34,17 @@ type exam struct {
 	workloads map[workload.Owner]Workload
 	kept      map[types.UID]*corev1.Pod // the pods whose deletion is held, or was a moment ago
 
-	activePods   []*corev1.Pod                // pods in scope that may still pull
-	scopeNodes   sets.Set[string]             // the node of the scope, or the nodes of all pods in it
-	pullingPods  []*corev1.Pod                // scheduled pods in scope that pull, or are about to
-	waits        []wait                       // scheduled pods in scope that wait for something else
-	failures     []failure                    // those in scope
-	allFailures  []failure                    // those of the whole cluster
-	beside       feedback.Pulls               // what happens beside each failure
-	runningPods  map[core.Image][]*corev1.Pod // the pods that got each image
-	held         map[string]int               // how many pods in scope Pace holds, by Reason
-	heldForImage sets.Set[workload.Owner]     // workloads that Pace holds because of their image
-	findings     []view.Finding
+	activePods  []*corev1.Pod                // pods in scope that may still pull
+	scopeNodes  sets.Set[string]             // the node of the scope, or the nodes of all pods in it
+	pullingPods []*corev1.Pod                // scheduled pods in scope that pull, or are about to
+	waits       []wait                       // scheduled pods in scope that wait for something else
+	failures    []failure                    // those in scope
+	allFailures []failure                    // those of the whole cluster
+	beside      feedback.Pulls               // what happens beside each failure
+	runningPods map[core.Image][]*corev1.Pod // the pods that got each image
+	held        map[string]int               // how many pods in scope Pace holds, by Reason
+	badImages   sets.Set[workload.Owner]     // workloads whose image the controller has proven bad
+	findings    []view.Finding
 
 	replayed    string // the registry whose throttling is simulated
 	statedLimit *Limit // its rate limit according to the reader; may be nil
@@ -108,7 +108,7 @@ type checks struct {
 type remedies struct{ *exam }
 
 func newExam(s *Snapshot, scope Scope) *exam {
-	e := &exam{Snapshot: s, scope: scope, nodes: map[string]*corev1.Node{}, scopeNodes: sets.New(scope.Node), runningPods: map[core.Image][]*corev1.Pod{}, held: map[string]int{}, heldForImage: sets.New[workload.Owner]()}
+	e := &exam{Snapshot: s, scope: scope, nodes: map[string]*corev1.Node{}, scopeNodes: sets.New(scope.Node), runningPods: map[core.Image][]*corev1.Pod{}, held: map[string]int{}, badImages: sets.New[workload.Owner]()}
 	e.pullsOf = remembering(pullsByImages())
 	e.podsByName = sync.OnceValue(e.indexPods)
 	e.owners = sync.OnceValue(e.knownOwners)
@@ -153,8 +153,8 @@ func newExam(s *Snapshot, scope Scope) *exam {
 	e.blockedByAlways = sets.New[workload.Owner]()
 	for i := range s.Pods {
 		p := &s.Pods[i]
-		if gate.Gated(p) && cluster.HoldOf(p).Reason == string(core.ImageFailing) {
-			e.heldForImage.Insert(e.workloadOf(p))
+		if cluster.PauseOf(p).IsForBadImage() {
+			e.badImages.Insert(e.workloadOf(p))
 		}
 		if !e.podInScope(p) {
 			continue

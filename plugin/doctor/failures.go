@@ -273,7 +273,7 @@ func (e *exam) evidenceOf(f failure) feedback.Evidence {
 	if slices.ContainsFunc(e.runningPods[f.image], func(p *corev1.Pod) bool { return p.Spec.NodeName != f.node }) {
 		evidence.Facts |= feedback.Runs
 	}
-	if e.heldForImage.Has(f.owner) {
+	if e.badImages.Has(f.owner) {
 		evidence.Facts |= feedback.Shown
 	}
 	return evidence

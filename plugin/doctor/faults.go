@@ -129,7 +129,12 @@ func (e *exam) judgeThrottling(f failure, fault feedback.Fault) feedback.Fault {
 	if e.isRelayed(f) {
 		evidence := e.evidenceOf(f)
 		evidence.Kind = feedback.KindUpstream
-		return evidence.Judge()
+		fault = evidence.Judge()
+		if !e.isKnownCache(f.host) {
+			fault.Cause = "the registry is throttling pulls in the words of Docker Hub. Either it is a cache whose upstream is rate limiting it, or it has such a limit of its own"
+			fault.Remedy = "if " + f.host + " is a cache, " + fault.Remedy + ". Otherwise ask its owner for the rate limit, and declare that in a PullBudget"
+		}
+		return fault
 	}
 	if strings.Contains(fault.Remedy, "kubectl pace budget") && len(e.accounts(f.host)) == 0 { // that command would show nothing
 		fault.Remedy = "use a mirror, or ask the owner of " + f.host + " for its rate limit and whether credentials raise it"

@@ -78,6 +78,7 @@ func (e remedies) fixes() ([]view.Fix, []view.UnavailableFix) {
 	list.add(UseSecret, "", fmt.Sprintf("use the existing pull secret (%s)", view.Noun(len(patches), "patch")), e.thenRecreateBarePods(patches)...)
 	e.addSecretsNextDoor(list)
 	list.add(Undo, "", "roll back to the previous revision", e.undoCommands()...)
+	list.add(Undo, "", "abort or undo the Argo Rollout", e.abortCommands()...)
 	registry, commands := e.makeSecretCommands()
 	list.add(MakeSecret, registry, makeSecretTitle(registry), commands...)
 	if !e.found(CheckAlwaysBlocks) {
@@ -210,6 +211,33 @@ func (e remedies) undoCommands() []string {
 		}
 	}
 	return sets.List(out.Delete(""))
+}
+
+// abortCommands return Argo Rollouts to their stable revision, if their canary cannot pull an image that no node has.
+func (e remedies) abortCommands() (commands []string) {
+	rollouts := map[workload.Owner]bool{}
+	for _, f := range e.failures {
+		isNewImage := f.ongoing && !f.ofSandbox() && len(e.holders(f.image))+len(e.runningPods[f.image]) == 0
+		if f.owner.Kind == workload.RolloutKind && isNewImage && f.Class != feedback.Throttled && safe(f.owner.Namespace, f.owner.Name) {
+			if _, known := rollouts[f.owner]; !known {
+				rollouts[f.owner] = e.hasOtherRevision(f)
+			}
+		}
+	}
+	for _, owner := range workload.SortedOwners(rollouts) {
+		if rollouts[owner] {
+			commands = append(commands, cluster.AbortCommand(owner),
+				"# To restore the previous template as well: "+shell.Command("kubectl argo rollouts undo %s -n %s", owner.Name, owner.Namespace))
+		}
+	}
+	return commands
+}
+
+// hasOtherRevision reports whether the workload of a failing pod has a Ready pod of another revision.
+func (e *exam) hasOtherRevision(f failure) bool {
+	return f.named != nil && slices.ContainsFunc(e.Pods, func(p corev1.Pod) bool {
+		return p.Namespace == f.owner.Namespace && workload.OwnerOf(&p) == f.owner && cluster.Ready(&p) && workload.RevisionOf(&p) != workload.RevisionOf(f.named)
+	})
 }
 
 // revisionIndex has the revisions of each Deployment, by the names of its ReplicaSets.

@@ -170,7 +170,7 @@ func TestNoCacheIsPutInFrontOfAThrottledCache(t *testing.T) {
 		"its bodiless HEAD answer": {together(burst(2, harbor, upstream), burst(2, harbor, bareHEAD)), fixes(harbor), others},
 		"a cache rule of ACR":      {burst(4, "shop.azurecr.io", bareGET+" too many requests to source registry for cache rule 'hub'"), fixes("shop.azurecr.io", "credential set"), others},
 		"a cache that quotes Docker Hub": {burst(4, "nexus.corp", quotesHub, namesSecret),
-			[]string{"give nexus.corp its own credentials", "the upstream registry is rate limiting"}, []string{"put a pull-through cache", "let Pace", "treats them as anonymous"}},
+			[]string{"give nexus.corp its own credentials", "Either it is a cache"}, []string{"put a pull-through cache", "let Pace", "treats them as anonymous"}},
 		"the nodes' mirror": {burst(4, "docker.io", "unexpected status from HEAD request to https://mirror.corp/v2/acme/a/manifests/1?ns=docker.io: 429 Too Many Requests"),
 			fixes("mirror.corp", "credentials for docker.io"), others},
 		"a declared cache": {together(burst(4, harbor, bareGET), budgetWith(v1alpha1.PullBudgetSpec{Registry: "quay.io", UpstreamOf: []string{harbor}}, v1alpha1.AccountStatus{})),

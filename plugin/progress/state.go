@@ -21,6 +21,7 @@ import (
 	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/shell"
+	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/plugin/cluster"
@@ -41,6 +42,8 @@ type World struct {
 	HoldOf func(*corev1.Pod) cluster.Hold
 	// HeldDeletion sums up the old pods that Pace keeps running; nil if there are none.
 	HeldDeletion *view.HeldDeletion
+	// Pause is set while Pace pauses the newest revision.
+	Pause *view.Pause
 }
 
 // revisions returns the ReplicaSets of the newest template and of the one before. Either is nil if it does not exist.
@@ -52,11 +55,17 @@ func (w World) revisions() (current, previous *appsv1.ReplicaSet) {
 	return current, previous
 }
 
+// IsNew returns a function that reports whether a pod is of the newest revision.
+func (w World) IsNew() func(*corev1.Pod) bool {
+	current, _ := w.revisions()
+	return func(pod *corev1.Pod) bool { return current != nil && metav1.IsControlledBy(pod, current) }
+}
+
 // NewPods returns the pods of the newest revision that are not being deleted.
 func (w World) NewPods() (pods []*corev1.Pod) {
-	current, _ := w.revisions()
+	isNew := w.IsNew()
 	for i := range w.Pods {
-		if pod := &w.Pods[i]; current != nil && pod.DeletionTimestamp == nil && metav1.IsControlledBy(pod, current) {
+		if pod := &w.Pods[i]; pod.DeletionTimestamp == nil && isNew(pod) {
 			pods = append(pods, pod)
 		}
 	}
@@ -70,6 +79,7 @@ func (w World) State(now time.Time) view.Rollout {
 	r := view.Rollout{
 		Namespace: d.Namespace, Workload: cluster.WorkloadOf(d).String(), At: now,
 		Replicas: cluster.Replicas(d), Ready: d.Status.ReadyReplicas, Accounts: w.Accounts, Steps: w.Steps, HeldDeletion: w.HeldDeletion,
+		Pause: w.Pause,
 	}
 	if _, unavailable := workload.Bounds(d); d.Spec.Strategy.Type != appsv1.RecreateDeploymentStrategyType {
 		r.Least = r.Replicas - unavailable
@@ -91,7 +101,13 @@ func (w World) State(now time.Time) view.Rollout {
 	switch {
 	case w.HeldDeletion != nil:
 		r.Reason, r.Message = w.HeldDeletion.Reason, w.HeldDeletion.Message
+	case w.Pause != nil && w.Pause.Reason == string(core.BreakerOpen):
+		r.Reason, r.Message = w.Pause.Reason, w.Pause.Message
+	case w.Pause != nil:
+		r.Reason, r.Message = string(core.ImageFailing), w.Pause.Message
 	case r.New.Held > 0:
+	case w.Steps.Unanswered():
+		r.Message = w.Steps.Gate.Unreachable()
 	case w.Steps.Held():
 		r.Reason, r.Message = w.Steps.Gate.Reason, w.Steps.Gate.Message
 	case w.Steps.Frozen():
@@ -192,8 +208,10 @@ func (w World) verdict(r view.Rollout) (state, message string) {
 		return view.PausedState, "spec.paused is set"
 	case w.HeldDeletion != nil && r.New.Pulling == 0: // the progress deadline may pass meanwhile, and the rollout still goes on
 		return view.HeldState, r.Message
-	case failed >= 0 && w.HeldDeletion == nil && r.New.Held == 0:
+	case failed >= 0 && w.HeldDeletion == nil && (r.New.Held == 0 || r.Reason == string(core.ImageFailing)):
 		return view.Failed, d.Status.Conditions[failed].Message
+	case w.Pause != nil:
+		return view.PausedState, r.Message
 	case allWait(r):
 		return view.HeldState, r.Message
 	}
@@ -207,13 +225,17 @@ func (w World) argoVerdict(r view.Rollout) (state, message string) {
 	switch {
 	case a.Aborted && w.Steps.BadImage() != nil:
 		return view.Failed, w.Steps.BadImage().Message
+	case a.Aborted && a.Phase == "Degraded":
+		return view.Failed, a.Message
 	case a.Aborted:
-		return view.Failed, cmp.Or(a.Message, "it was aborted")
-	case a.Phase == "Healthy" && a.Hash == a.Stable:
+		return view.Failed, "it was aborted" // until Argo has scaled down, its message is still that of the step
+	case a.IsComplete():
 		return view.Done, ""
 	case cluster.PausedBy(a.Object) != "":
 		return view.PausedState, cluster.PausedBy(a.Object)
-	case w.Steps.Held(), w.Steps.Frozen(), allWait(r):
+	case w.Pause != nil && a.Phase != "Degraded" && !w.Steps.Frozen():
+		return view.PausedState, r.Message
+	case w.Steps.Held(), w.Steps.Frozen(), w.Steps.Unanswered(), allWait(r):
 		return view.HeldState, r.Message
 	case a.Phase == "Degraded":
 		return view.Failed, a.Message

@@ -32,6 +32,7 @@ type Budget struct {
 	WindowSeconds      int64            `json:"windowSeconds,omitempty"`
 	CountsRequests     bool             `json:"countsRequests,omitempty"` // the limit and all amounts of quota are HTTP requests, and not pulls
 	Remaining          *int64           `json:"remaining,omitempty"`
+	Declared           bool             `json:"declared,omitempty"`  // the PullBudget states the limit, so Remaining is Pace's own count
 	Available          map[string]int64 `json:"available,omitempty"` // what each class may use now, by the name of the class
 	Reserved           int64            `json:"reserved"`
 	UngatedDemand      int64            `json:"ungatedDemand"`
@@ -399,7 +400,7 @@ func (p *page) spent(b Budget, c Controller) {
 // counted compares Pace's own count of the window with the registry's.
 func (p *page) counted(b Budget) {
 	reported := ""
-	if b.Limit != nil && b.Remaining != nil {
+	if b.Limit != nil && b.Remaining != nil && !b.Declared {
 		reported = fmt.Sprintf("; the registry %s %d, with a limit of %s%s", cmp.Or(when(b.ReadingTooOld, "counted"), "counts"),
 			max(*b.Limit-*b.Remaining, 0), b.limit(), when(!b.ReadAt.IsZero(), " (probed "+p.style.age(b.ReadAt)+" ago)"))
 	}

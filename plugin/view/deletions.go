@@ -42,6 +42,7 @@ type HeldDeletion struct {
 	Expected Window       `json:"expected,omitzero"`  // when the last pull starts
 	Failure  *FailingPull `json:"failure,omitempty"`  // how a pre-pull fails
 	Rollback string       `json:"rollback,omitempty"` // the command that returns to the running revision
+	BadImage bool         `json:"badImage,omitempty"` // the new image is proven bad
 }
 
 // The states of a [HeldDeletion], as in the marks of its pods.
@@ -169,7 +170,7 @@ func (p *page) deletions(all []HeldDeletion, limit statusLimits) {
 // deletionOfOne adds the held deletions of the workload that a tree is about.
 func (p *page) deletionOfOne(d *HeldDeletion) {
 	if d != nil {
-		p.field("kept", "%s", d.sentence(p.style, maxHeadingText))
+		p.field("kept", "%s", d.sentence(p.style, maxText))
 		p.deletionDetails(*d)
 	}
 }

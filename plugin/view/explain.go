@@ -40,6 +40,8 @@ type Explanation struct {
 
 	// HeldDeletion is set if Pace keeps the pod, or old pods of the workload, running. The fields above then describe that hold.
 	HeldDeletion *HeldDeletion `json:"heldDeletion,omitempty"`
+	// Pause is set if Pace has paused the rollout of the workload, because its pulls fail.
+	Pause *Pause `json:"pause,omitempty"`
 	// PullFirst says whether Pace protects the workload, if its rollouts delete first.
 	PullFirst *report.Protection `json:"pullFirst,omitempty"`
 }
@@ -74,9 +76,11 @@ func ExplanationPage(w io.Writer, e Explanation, st Style) error {
 		when(e.Workload != "" && e.Workload != e.Object, ", owned by "+e.Workload), when(e.Decision != "", ", decision "+e.Decision))
 	if d := e.HeldDeletion; d != nil {
 		p.field("reason", "Pace is %s: %s.", keeping(d.Pods), d.waitsFor(maxText))
+	} else if e.Pause != nil {
+		p.field("reason", "Pace has paused this revision, because its pulls fail. %s", e.Pause.end())
 	} else {
 		p.optional("reason", e.Meaning)
-		p.optional("details", when(!e.Steps.Held() && !e.Steps.Frozen(), e.Message))
+		p.optional("details", when(!e.Steps.Held() && !e.Steps.Frozen() && !e.Steps.Unanswered(), e.Message))
 	}
 	p.optional("placement", e.Placement)
 	if e.PullFirst != nil && e.HeldDeletion == nil {
@@ -89,7 +93,7 @@ func ExplanationPage(w io.Writer, e Explanation, st Style) error {
 			when(known, ", starting "+st.starts(g.Reason, g.Expected)), when(g.Message != e.Message && g.Message != "", ": "+g.Message))
 	}
 	for _, f := range e.Failing {
-		p.failing(f, e.HeldDeletion)
+		p.failing(f, e.HeldDeletion, e.Pause)
 	}
 	p.accounts(e.Accounts)
 	for _, a := range e.Accounts {
@@ -134,8 +138,8 @@ func (p *page) deadline(e Explanation) {
 // waitsForPulls reports whether the object waits for other pulls to finish, and not for quota.
 func (e Explanation) waitsForPulls() bool { return e.Reason == string(core.RegistryBusy) }
 
-// failing adds a failing pull. With a held deletion, its effect is left out, because the page has said what Pace does.
-func (p *page) failing(f FailingPull, held *HeldDeletion) {
+// failing adds a failing pull. With a held deletion or a pause, its effect is left out, because the page has said what Pace does.
+func (p *page) failing(f FailingPull, held *HeldDeletion, pause *Pause) {
 	class := f.Class + when(f.Kind != "", " ("+f.Kind+")")
 	pods := Noun(f.Pods, "pod") + ", container " + f.Container
 	if held != nil && held.Failure != nil && held.Failure.Container == f.Container {
@@ -144,7 +148,7 @@ func (p *page) failing(f FailingPull, held *HeldDeletion) {
 	p.field("failing", "%s  %s  %s", painted{class, bad}, dash(f.Image), pods)
 	p.field("cause", "%s", f.Text)
 	p.optional("", when(f.Also != "", "Another attempt, with other credentials or through a mirror, failed with "+f.Also+"."))
-	p.optional("effect", when(held == nil, f.effect()))
+	p.optional("effect", when(held == nil && pause == nil, f.effect()))
 	p.optional("kubelet", f.Words)
 	p.field("fix", "%s", f.Remedy)
 }
@@ -157,9 +161,9 @@ func (f FailingPull) effect() string {
 	case fault.HoldsRevision():
 		return "after such failures, Pace holds the remaining pods of this revision"
 	case fault.AvoidsNode():
-		return "Pace pauses nothing because of this failure, but makes new pods prefer other nodes"
+		return "Pace makes new pods prefer other nodes"
 	}
-	return "Pace pauses nothing because of this failure"
+	return "Pace pauses a rollout once all its new pods or enough of them fail, unless one node or zone may be the cause"
 }
 
 func (p *page) breaker(a Account) {
@@ -184,6 +188,8 @@ func (e Explanation) verdict(st Style) painted {
 			return painted{text, bad}
 		}
 		return painted{text, warn}
+	case e.Pause != nil:
+		return painted{joined("  ", "PAUSED "+st.age(e.Pause.Since), cmp.Or(e.Reason, string(core.ImageFailing))), bad}
 	case e.Answer == "Held":
 		text = "HELD" + when(!e.Since.IsZero(), " "+st.age(e.Since)) + when(e.Reason != "", "  "+e.Reason)
 		return painted{text + when(!e.Expected.IsZero() || e.waitsForPulls(), "  starts "+st.starts(e.Reason, e.Expected)), warn}
@@ -206,7 +212,11 @@ func (p *page) howToStartSooner(e Explanation) {
 		p.waysToEnd(*e.HeldDeletion)
 		return
 	}
-	if e.Answer != "Held" || e.Steps.Frozen() {
+	if e.Pause != nil {
+		p.wayBack(*e.Pause, "roll back")
+		return
+	}
+	if e.Answer != "Held" || e.Steps.Frozen() || e.Steps.Unanswered() {
 		return // expediting does not fix failing pulls
 	}
 	if strings.HasPrefix(e.Workload, "deploy/") {

@@ -36,6 +36,8 @@ type NodeCost struct {
 	NodeOnlyImages
 	// Guard has the workloads that Pace would not guard on the new nodes. Only `check scaleup` asks for it.
 	Guard *ScaleUpGuard `json:"-"`
+	// ScaleUp is a scale-up of the pool whose pods still wait for the quota. Only `check scaleup` asks for it.
+	ScaleUp *ScaleUp `json:"-"`
 }
 
 // NodeImage is the price of one image on all new nodes.
@@ -178,6 +180,8 @@ type NodesCheck struct {
 	Now               *int32   `json:"now"`             // how many of them may come now; null: not known
 	Binds             string   `json:"binds,omitempty"` // the account that allows the fewest
 	Unknown           []string `json:"unknown,omitempty"`
+	// ScaleUp is a scale-up of the pool whose pods still wait for the quota. No further node is allowed meanwhile.
+	ScaleUp *ScaleUp `json:"scaleUp,omitempty"`
 	// Guard has the workloads that Pace would not guard on the new nodes. It does not change the decision.
 	Guard *ScaleUpGuard `json:"guard,omitempty"`
 }
@@ -192,6 +196,9 @@ func NodesCheckPage(w io.Writer, c NodesCheck, st Style) error {
 	p.optional("binds", c.Binds)
 	p.repeated("unknown", c.Unknown, warn)
 	advice := fitted(st) // scripts read the lines above, so only these are wrapped
+	if c.ScaleUp != nil {
+		advice.scaleUp(*c.ScaleUp)
+	}
 	advice.guardFields(c.Guard)
 	return errors.Join(p.flush(w), advice.flush(w))
 }

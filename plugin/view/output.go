@@ -155,6 +155,7 @@ func (s Solution) Names() []string { return strings.Fields(s.Answer) }
 
 func (s Status) Names() []string {
 	names := Each(s.Held, func(g HeldGroup) string { return g.Namespace + "/" + g.Workload })
+	names = AppendNew(names, Each(s.Paused, func(p Pause) string { return p.Namespace + "/" + p.Workload })...)
 	return AppendNew(names, Each(s.HeldDeletions, func(d HeldDeletion) string { return d.Namespace + "/" + d.Workload })...)
 }
 

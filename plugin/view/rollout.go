@@ -43,6 +43,8 @@ type Rollout struct {
 
 	HeldDeletion *HeldDeletion `json:"heldDeletion,omitempty"` // set while Pace keeps old pods running
 	PulledNodes  PulledNodes   `json:"pulledNodes,omitzero"`   // set once a node has pulled ahead
+	Pause        *Pause        `json:"-"`                      // that of its tree
+	Runs         []string      `json:"-"`                      // the images of its tree
 }
 
 // ImageChange is the old and the new image of a container.
@@ -70,7 +72,7 @@ type Failures struct {
 // Same reports whether next has no news for a reader of rollout lines. Messages of kubelets are no news: they differ at
 // every try.
 func (r Rollout) Same(next Rollout) bool {
-	sameState := r.State == next.State && r.Reason == next.Reason && r.Steps.same(next.Steps) && r.HeldDeletion.same(next.HeldDeletion)
+	sameState := r.State == next.State && r.Reason == next.Reason && r.Steps.same(next.Steps) && r.HeldDeletion.same(next.HeldDeletion) && r.Pause.same(next.Pause)
 	samePods := r.Replicas == next.Replicas && r.OldReady == next.OldReady && r.New == next.New && r.PulledNodes == next.PulledNodes
 	sameErrors := r.Errors.Throttled == next.Errors.Throttled && r.Errors.Pull == next.Errors.Pull
 	return sameState && samePods && sameErrors
@@ -95,9 +97,9 @@ func RolloutLine(w io.Writer, r Rollout, st Style) error {
 	l.add("next", when(r.Next.To.After(st.Now) && (r.New.Held > 0 || r.Steps.Held()), st.scriptWindow(r.Next)))
 	l.add("own_429", r.Errors.Throttled, "pull_errors", r.Errors.Pull, "kubelet", r.Errors.Words)
 	if r.State == Done {
-		l.add("held_max", duration(r.HeldMax), "took", duration(r.At.Sub(r.Started)))
+		l.add("held_max", duration(r.HeldMax), "took", duration(r.At.Sub(r.Started)), "images", strings.Join(r.Runs, ","))
 	}
-	l.add("message", when(r.State == Failed || r.State == PausedState, r.Message))
+	l.add("message", when(r.State == Failed || r.State == PausedState || r.Steps.Unanswered(), r.Message))
 	return l.write(w, r.At, st)
 }
 
@@ -125,6 +127,7 @@ func (r Rollout) verdict() painted {
 	return choose([]phrase{
 		{r.State == Done, "done" + when(r.At.Sub(r.Started) >= time.Second, " in "+duration(r.At.Sub(r.Started))), good},
 		{r.State == HeldState, joined(": ", "held", r.Reason), warn},
+		{r.State == PausedState && r.Pause != nil, "paused, because its pulls fail", bad},
 		{r.State == PausedState, joined(": ", "paused", r.Message), warn},
 		{r.State == Failed, "failed: " + r.Message, bad},
 		{true, "progressing", good},
@@ -161,18 +164,18 @@ func Cut(text string, width int) string {
 
 // InPlace is the rollout of a workload that deletes each pod before it starts the next, as StatefulSets do.
 type InPlace struct {
-	Workload           string
 	State              string // as in a Rollout
 	New, Ready, Wanted int32  // New pods run the new template; Ready pods serve, old or new
 	Started, At        time.Time
 	HeldDeletion       *HeldDeletion // set while Pace keeps old pods running
 	PulledNodes        PulledNodes   // set once a node has pulled ahead
+	Images             string        // those of its template, separated by commas
 }
 
 // Same reports whether next has no news but the time.
 func (p InPlace) Same(next InPlace) bool {
 	sameHold := p.HeldDeletion.same(next.HeldDeletion)
-	p.Workload, p.Started, p.At, p.HeldDeletion = next.Workload, next.Started, next.At, next.HeldDeletion
+	p.Started, p.At, p.HeldDeletion = next.Started, next.At, next.HeldDeletion
 	return p == next && sameHold
 }
 
@@ -182,5 +185,6 @@ func InPlaceLine(w io.Writer, m InPlace, st Style) error {
 	l.add("state", m.State, "new", fmt.Sprintf("%d/%d", m.New, m.Wanted), "ready", m.Ready, "took", when(m.State == Done, duration(m.At.Sub(m.Started))))
 	m.HeldDeletion.addTo(&l, st)
 	m.PulledNodes.addTo(&l)
+	l.add("images", when(m.State == Done, m.Images))
 	return l.write(w, m.At, st)
 }

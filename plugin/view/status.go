@@ -52,6 +52,7 @@ type Status struct {
 	Unknown    []string     `json:"unknown,omitempty"` // parts that could not be read, each with the reason
 
 	Down               []Down               `json:"down,omitempty"`               // services that are down because of a pull
+	Paused             []Pause              `json:"paused,omitempty"`             // rollouts that are paused because their pulls fail
 	LostImages         []NodeOnlyImage      `json:"lostImages,omitempty"`         // images in use that can no longer be pulled
 	HeldDeletions      []HeldDeletion       `json:"heldDeletions,omitempty"`      // rollouts whose old pods Pace keeps running
 	PulledNodes        []PulledNodes        `json:"pulledNodes,omitempty"`        // rollouts whose nodes are pulling ahead
@@ -247,14 +248,16 @@ func (s Status) next(st Style) string {
 	switch {
 	case len(s.Stuck) > 0 && (s.Controller.Installed || s.hidden("controller")):
 		return s.Stuck[0].Command
-	case len(s.Down) > 0 && s.Down[0].Cause != DownHeld && !strings.HasPrefix(s.Down[0].Workload, "rollout/"): // doctor takes no Rollout
+	case len(s.Down) > 0 && s.Down[0].Cause != DownHeld:
 		return st.quotedCommand("doctor %s -n %s", s.Down[0].Workload, s.Down[0].Namespace)
-	case len(s.LostImages) > 0 && len(s.Down)+len(s.HeldDeletions)+len(s.Held)+len(s.HeldNodes) == 0:
+	case len(s.LostImages) > 0 && len(s.Down)+len(s.Paused)+len(s.HeldDeletions)+len(s.Held)+len(s.HeldNodes) == 0:
 		return st.auditCommand(s.LostImages)
 	case !s.Controller.Installed && !s.hidden("controller"):
 		return st.command("install", "--shadow", "--dry-run")
 	case len(s.Down) > 0:
 		return st.quotedCommand("explain %s -n %s", s.Down[0].Workload, s.Down[0].Namespace)
+	case len(s.Paused) > 0:
+		return st.quotedCommand("explain %s -n %s", s.Paused[0].Workload, s.Paused[0].Namespace)
 	case len(s.HeldDeletions) > 0:
 		return st.quotedCommand("explain %s -n %s", s.HeldDeletions[0].Workload, s.HeldDeletions[0].Namespace)
 	case len(s.Held) > 0:
@@ -299,8 +302,10 @@ func (s Status) verdict(st Style) painted {
 	if s.Failsafe.Alive(st.Now) {
 		rescue = "The failsafe releases " + them + " within 5m of the controller's last reconcile."
 	}
+	paused := "Pace has paused " + Noun(len(s.Paused), "rollout") + " whose pulls fail"
 	const unpaced = ", so new pods start without being paced."
 	return choose([]phrase{
+		{hidden && holds == 0 && len(s.Paused) > 0, paused + ".", bad},
 		{hidden && holds == 0, "Nothing that you have permission to see is held.", warn},
 		{hidden, "Pace is holding " + counts + " that you have permission to see.", warn},
 		{!s.Controller.Installed && holds > 0, fmt.Sprintf("Pace is not installed, but %s To release %s, run `%s`.", stillHeld, them, st.command("uninstall")), bad},
@@ -311,6 +316,7 @@ func (s Status) verdict(st Style) painted {
 		{len(s.Suspended) > 0, "The API server rejects Pace's releases, so some pods or nodes start without being paced.", bad},
 		{len(s.Unprotected) > 0, "Pace could not protect " + Noun(len(s.Unprotected), "rollout") + ", because the API server rejects its writes.", bad},
 		{s.Unpaced != "", s.Unpaced, bad},
+		{noneWaits && len(s.Paused) > 0, paused + when(kept > 0, ", and is "+keeping(kept)) + ".", bad},
 		{noneWaits && kept > 0, "Pace is " + keeping(kept) + ".", warn},
 		{noneWaits, "Nothing is held.", goodIf(len(s.Down)+len(s.LostImages) == 0, "")},
 		{true, "Pace is holding " + s.heldCounts() + when(kept > 0, ", and "+keeping(kept)) + ".", warn},

@@ -64,6 +64,7 @@ func (p *page) situation(s statusContent, limit statusLimits) {
 	p.line("%s", s.verdict(p.style))
 	p.refusals(s.Status, limit.stuck)
 	p.unprotectedRollouts(s.Unprotected, limit)
+	p.pauses(s.Paused, limit)
 	p.deletions(s.HeldDeletions, limit)
 	p.causes(s.causes, limit)
 	p.pulledNodes(s.PulledNodes, limit)

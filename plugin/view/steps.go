@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/pullpace/pace/pacer/core"
@@ -30,7 +31,21 @@ type StepGate struct {
 	Expected Window    `json:"expected,omitzero"`
 	Since    time.Time `json:"since,omitzero"`   // when the step began to ask
 	AskedAt  time.Time `json:"askedAt,omitzero"` // when the gate last answered
+	Error    string    `json:"error,omitempty"`  // why Argo's last request to the gate failed
 }
+
+// Unreachable says that Argo gets no answer, and what to check.
+func (g StepGate) Unreachable() string {
+	return "Argo Rollouts cannot reach Pace's gate: " + endOf(g.Error) + ". Check that Pace runs, and that NetworkPolicies let Argo's controller connect to it"
+}
+
+// StepName returns the number of the step, or the name of the one before a promotion.
+func (s *Steps) StepName() string {
+	return cmp.Or(when(s.Of > 0, strconv.Itoa(s.Number)), prePromotion)
+}
+
+// Unanswered reports whether the Rollout stays at its step because Argo's requests to the gate fail.
+func (s *Steps) Unanswered() bool { return s != nil && s.Gate != nil && s.Gate.Error != "" }
 
 // inconclusive is Argo's reason for a pause after an analysis that neither succeeded nor failed.
 const inconclusive = "InconclusiveAnalysisRun"
@@ -69,7 +84,7 @@ func (s *Steps) same(next *Steps) bool {
 	if s == nil || next == nil {
 		return s == next
 	}
-	return s.Number == next.Number && s.Held() == next.Held() && s.Frozen() == next.Frozen()
+	return s.Number == next.Number && s.Held() == next.Held() && s.Frozen() == next.Frozen() && s.Unanswered() == next.Unanswered()
 }
 
 // steps shows where a Rollout is, why it waits there, and what is wrong with its pulls.
@@ -85,12 +100,16 @@ func (p *page) steps(s *Steps) {
 	p.repeated("paused", s.Paused, warn)
 	if h := s.Health; h != nil && h.Decision == "abort" {
 		p.field("pulls", "%s: %s", painted{"Pace aborts the Rollout (" + dash(h.Reason) + ")", bad}, dash(h.Message))
+	} else if h != nil && h.Error != "" {
+		p.optional("pulls", when(!s.Unanswered(), "not checked, because "+h.Unreachable()), warn)
 	} else if h != nil {
 		p.field("pulls", "%s: %s", painted{"Pace paused the Rollout (" + dash(h.Reason) + ")", warn}, dash(h.Message))
 		p.field("", "checked %s ago; Pace resumes the Rollout at this step when pulls succeed again", p.style.age(h.AskedAt))
 	}
 	switch g := s.Gate; {
 	case g == nil:
+	case s.Unanswered():
+		p.field("gate", "%s", painted{g.Unreachable(), bad})
 	case s.Held():
 		p.field("gate", "%s: %s", painted{"Pace holds this step (" + dash(g.Reason) + ")", warn}, dash(g.Message))
 		free := when(g.Reason != string(core.WaitingForReading), fmt.Sprintf("%d available, ", g.Free))

@@ -28,11 +28,14 @@ const (
 	TreeNext      TreeState = "next"      // the node has pulled nothing for the waiting pods, and may get some of them
 	TreeHasImage  TreeState = "has image" // the node has all images of the workload
 	TreeReady     TreeState = "ready"
+	TreeOld       TreeState = "old"      // the pod is of an earlier revision
+	TreeStopping  TreeState = "stopping" // the pod is old, and is being deleted
 )
 
 // treeStates are in the order of what needs attention.
 var treeStates = []TreeState{
 	TreeThrottled, TreeFailing, TreePulling, TreeHeld, TreeKept, TreePending, TreeStarting, TreeNotReady, TreeNext, TreeHasImage, TreeReady,
+	TreeOld, TreeStopping,
 }
 
 func (s TreeState) colour() paint {
@@ -43,7 +46,7 @@ func (s TreeState) colour() paint {
 		return warn
 	case TreeHasImage, TreeReady:
 		return good
-	case TreeNext:
+	case TreeNext, TreeOld, TreeStopping:
 		return faint
 	}
 	return bold
@@ -57,6 +60,11 @@ type Tree struct {
 	Wanted    int      `json:"wanted"`            // how many pods there are to be
 	Rollout   *Rollout `json:"rollout,omitempty"` // set for a Deployment or an Argo Rollout
 	Branches
+	Images         []string        `json:"images,omitempty"` // those of the workload's template
+	Pause          *Pause          `json:"pause,omitempty"`
+	Kubelet        string          `json:"kubelet,omitempty"` // the message of one pull that fails
+	Terms          *Terms          `json:"-"`                 // nil: not read
+	AllNodes       bool            `json:"-"`                 // it has the nodes without pods too
 	Held           []HeldGroup     `json:"held,omitempty"`
 	HeldDeletion   *HeldDeletion   `json:"heldDeletion,omitempty"`
 	PulledNodes    PulledNodes     `json:"pulledNodes,omitzero"`
@@ -70,11 +78,12 @@ type Tree struct {
 	At             time.Time       `json:"at"`
 }
 
-// Branches are the nodes and pods of a [Tree]. Of a workload, they have only the pods of the newest revision, and apart from
-// those the kept ones.
+// Branches are the nodes and pods of a [Tree]. Of a workload, the nodes have only the pods of the newest revision, and apart
+// from those the kept ones.
 type Branches struct {
 	Nodes   []TreeNode `json:"nodes"`
-	Pending []TreePod  `json:"pending"` // the pods without a node
+	Pending []TreePod  `json:"pending"`       // the pods without a node
+	Old     []TreePod  `json:"old,omitempty"` // the pods of earlier revisions that are not kept
 }
 
 // TreeNode is a node with its pods.
@@ -96,7 +105,7 @@ type TreePod struct {
 	Created   time.Time `json:"created"`
 }
 
-// Pods returns all pods.
+// Pods returns all pods but the old ones.
 func (b Branches) Pods() []TreePod {
 	return slices.Concat(append(Each(b.Nodes, func(n TreeNode) []TreePod { return n.Pods }), b.Pending)...)
 }
@@ -110,7 +119,7 @@ func (b Branches) kept() []TreePod {
 func (t Tree) Same(next Tree) bool {
 	sameRollout := t.Rollout == nil || next.Rollout == nil || t.Rollout.Same(*next.Rollout)
 	return t.State == next.State && t.Wanted == next.Wanted && t.ControllerDown == next.ControllerDown &&
-		sameRollout && t.HeldDeletion.same(next.HeldDeletion) && t.PulledNodes == next.PulledNodes && reflect.DeepEqual(t.Branches, next.Branches)
+		sameRollout && t.Pause.same(next.Pause) && t.HeldDeletion.same(next.HeldDeletion) && t.PulledNodes == next.PulledNodes && reflect.DeepEqual(t.Branches, next.Branches)
 }
 
 // Names returns what `-o name` prints.
@@ -131,18 +140,22 @@ func TreePage(w io.Writer, t Tree, st Style) error {
 	return p.flush(w)
 }
 
+const controllerDown = "Pace's controller is down, so new pods start without being paced."
+
 func (p *page) treeHeading(t Tree) {
 	st := p.style
-	r := Rollout{State: t.State, Started: t.Started, At: t.At}
+	r := Rollout{State: t.State, Pause: t.Pause, Started: t.Started, At: t.At}
 	if t.Rollout != nil {
 		r = *t.Rollout
 	}
 	elapsed := t.At.Sub(t.Started)
 	p.line("%s  %s", painted{t.Object, bold}, joined("  ", t.Namespace, r.change(), st.clock(t.At), when(elapsed >= time.Second, "+"+duration(elapsed))))
 	if t.ControllerDown {
-		p.line("%s", painted{"Pace's controller is down, so new pods start without being paced.", bad})
+		p.line("%s", painted{controllerDown, bad})
 	}
 	p.field("state", "%s", r.verdict())
+	p.pause(t.Pause, maxText)
+	p.optional("images", when(t.State == Done, strings.Join(t.Images, ", ")))
 	progress := t.progress()
 	p.field("pods", "%s %d of %d ready%s", progress.bar(), progress.Ready, t.Wanted, when(progress.ToCome > 0, fmt.Sprintf(", %d not yet created", progress.ToCome)))
 	if t.Rollout != nil && r.OldReady > 0 && t.HeldDeletion == nil {
@@ -153,16 +166,19 @@ func (p *page) treeHeading(t Tree) {
 	p.optional("pulled", when(t.PulledNodes.Nodes > 0, t.PulledNodes.sentence()))
 	p.steps(r.Steps)
 	p.treeQuota(t.Accounts)
-	p.causes(causesOf(Status{Held: t.Held, HeldNodes: t.HeldNodes}), statusLimits{causes: 1, text: maxHeadingText})
+	p.terms(t)
+	if t.Pause == nil { // otherwise the pause has said why pods are held
+		p.causes(causesOf(Status{Held: t.Held, HeldNodes: t.HeldNodes}), statusLimits{causes: 1, text: maxText})
+	}
 	for _, s := range firstOf(t.ScaleUps, 1) {
 		p.field("scale-up", "%s", painted{s.heading(st), s.colour()})
 		p.optional("", when(s.NeedsAction, "Some pods are not guarded. `"+st.command("status")+"` says why."), warn)
 	}
-	p.optional("kubelet", endOf(r.Errors.Words), bad)
+	p.optional("kubelet", when(t.Pause == nil, endOf(cmp.Or(t.Kubelet, r.Errors.Words))), bad)
 	p.repeated("unknown", t.Unknown, warn)
 }
 
-// maxHeadingText keeps a message within three lines of 80 columns.
+// maxHeadingText keeps a kubelet's message within three lines of 80 columns.
 const maxHeadingText = 160
 
 // endOf shortens a kubelet's message from the front, because each layer wraps the cause in words of its own.
@@ -193,7 +209,7 @@ func (a Account) summary(st Style) painted {
 	}
 	return choose([]phrase{
 		{a.Paused != "", "paused: " + a.Paused, warn},
-		{a.Breaker.State != "", "pulls fail, so the circuit breaker is open", bad},
+		{a.Breaker.State != "", joined("; ", "pulls fail, so the circuit breaker is open", free), bad},
 		{a.bound() > 0, fmt.Sprintf("%s at once, %d in flight", Noun(a.bound(), "pull"), a.InFlight), ""},
 		{a.Unlimited, "no known rate limit", ""},
 		{true, cmp.Or(free, "not known"), ""},

@@ -21,6 +21,7 @@ type folding struct {
 	readyPods bool // ready pods get a line too
 	pods      int  // how many pods of a node get a line
 	pending   int  // how many pods of each group without a node get a line
+	old       int  // how many old pods get a line
 	idleNodes int  // how many nodes of each state in which nothing happens get a line
 	busyNodes int  // the same for each other state
 }
@@ -29,7 +30,8 @@ type folding struct {
 func foldings(lines int) []folding {
 	const all = math.MaxInt
 	list := []folding{
-		{readyPods: true, pods: all, pending: all, idleNodes: all, busyNodes: all},
+		{readyPods: true, pods: all, pending: all, old: all, idleNodes: all, busyNodes: all},
+		{pods: all, pending: all, old: all, idleNodes: all, busyNodes: all},
 		{pods: all, pending: all, idleNodes: all, busyNodes: all},
 		{pods: 2, pending: 2, idleNodes: all, busyNodes: all},
 		{pending: 2, idleNodes: all, busyNodes: all},
@@ -116,6 +118,9 @@ func (t Tree) root(f folding, st Style) branch {
 		root.children = append(root.children, t.nodeBranches(nodes, limit, f, st)...)
 	}
 	root.children = append(root.children, t.pendingBranches(f, st)...)
+	if len(t.Old) > 0 {
+		root.children = append(root.children, branch{name: "old pods", state: TreeOld, details: countPods(t.Old), children: t.podBranches(t.Old, f.old, st)})
+	}
 	return root
 }
 
@@ -175,7 +180,7 @@ func (t Tree) podBranches(pods []TreePod, limit int, st Style) []branch {
 	}
 	shown := firstOf(pods, limit)
 	branches := Each(shown, func(p TreePod) branch {
-		age := when(p.State != TreeReady && p.State != TreeKept && !p.Created.IsZero(), "age "+st.age(p.Created))
+		age := when(!slices.Contains([]TreeState{TreeReady, TreeKept, TreeOld, TreeStopping}, p.State) && !p.Created.IsZero(), "age "+st.age(p.Created))
 		return branch{name: when(t.Namespace == "", p.Namespace+"/") + p.Name, state: p.State, details: joined(", ", p.Reason, age)}
 	})
 	if more := len(pods) - len(shown); more > 0 {

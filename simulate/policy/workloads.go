@@ -330,6 +330,8 @@ func (l *workloads) tellGroup(g *group) {
 	w, next := g.workload, g.announced
 	more, earlier := w.Ahead(w.revision(g.revision), g.lane)
 	next.More, next.Back, next.Room = more, nil, w.pool.room
+	hasReplicaSets := w.spec.Kind == scenario.Deployment || w.spec.Kind == scenario.Rollout
+	next.RollsOut = hasReplicaSets && w.RollsOut(w.revision(g.revision))
 	next.Owner.Superseded = next.Owner.Ordered && g.revision != l.world.Workload(w.id).Revision && l.pullFirstOf(w.spec) != v1alpha1.PullFirstNever
 	if earlier != nil {
 		next.Back = intake.Back(next.Images, l.uses(w, earlier.Template))
@@ -341,9 +343,9 @@ func (l *workloads) tellGroup(g *group) {
 }
 
 // sameOutlook reports whether nothing has changed in a group that can change: its pods to come, the images of a
-// rollback, its room, and whether it is superseded.
+// rollback, its room, and whether it rolls out or is superseded.
 func sameOutlook(a, b engine.Group) bool {
-	return a.More == b.More && len(a.Back) == len(b.Back) && a.Room == b.Room && a.Owner == b.Owner
+	return a.More == b.More && len(a.Back) == len(b.Back) && a.Room == b.Room && a.Owner == b.Owner && a.RollsOut == b.RollsOut
 }
 
 // forgetEmpty tells that a group is gone if it has no pods left.

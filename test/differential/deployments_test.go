@@ -31,6 +31,7 @@ func (d *deployment) follow(w *model.World, live map[int32]int) {
 		d.beginRollout(w, next.revision)
 		next.complete = false
 	}
+	next.number = d.last
 	// A complete rollout stays so when the Deployment is scaled, or loses a pod.
 	next.complete = next.complete || (!simulated.Rolling && w.Ready(d.id, next.revision) >= next.replicas)
 	d.changed = d.changed || next != d.state

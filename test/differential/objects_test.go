@@ -135,12 +135,14 @@ func jobObject(w *model.World, id model.WorkloadID) *batchv1.Job {
 type deploymentState struct {
 	revision int32
 	replicas int
+	number   int  // its revision annotation
 	complete bool // its last rollout is
 }
 
 func deploymentObject(w *model.World, id model.WorkloadID, state deploymentState) *appsv1.Deployment {
 	workload := &w.Spec().Workloads[id]
 	out := &appsv1.Deployment{ObjectMeta: workloadMeta(workload)}
+	metav1.SetMetaDataAnnotation(&out.ObjectMeta, "deployment.kubernetes.io/revision", strconv.Itoa(state.number))
 	out.Spec.Replicas = new(int32(state.replicas))
 	out.Spec.Template = templateOf(w, id, state.revision)
 	out.Spec.Strategy.Type = appsv1.RollingUpdateDeploymentStrategyType

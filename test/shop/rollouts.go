@@ -18,14 +18,14 @@ func Rollout(step int) *unstructured.Unstructured {
 	return fromYAML(fmt.Sprintf(`
 apiVersion: argoproj.io/v1alpha1
 kind: Rollout
-metadata: {namespace: shop, name: web, uid: r1}
+metadata: {namespace: shop, name: web, uid: r1, generation: 2}
 spec:
   replicas: 6
   template:
     metadata: {labels: {app: web}}
     spec: {containers: [{name: app, image: "acme/web:2"}]}
   strategy: {canary: {steps: [{analysis: {}}, {setWeight: 50}, {analysis: {}}]}}
-status: {currentPodHash: v2, stableRS: v1, currentStepIndex: %d}
+status: {currentPodHash: v2, stableRS: v1, currentStepIndex: %d, observedGeneration: "2"}
 `, step))
 }
 

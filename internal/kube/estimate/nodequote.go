@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"sort"
 	"strings"
 	"time"
 
@@ -27,6 +28,8 @@ type ToQuoteNodes struct {
 	// come.
 	Node  inspect.NodeTemplate
 	Count int
+	// Boot is how long the nodes take to arrive if they are requested now. The quota that returns meanwhile counts.
+	Boot time.Duration
 	// Present are existing nodes of the same pool. They tell which images new ones have from the
 	// start.
 	Present    []corev1.Node
@@ -76,7 +79,24 @@ func QuoteNodes(in ToQuoteNodes) NodesQuote {
 	for i := range in.Pods {
 		q.addPod(&in.Pods[i])
 	}
-	return q.price(in.Count, in.Present)
+	quote := q.price(in.Count, in.Present)
+	if in.Boot == 0 || quote.Allowed == nil || quote.Reason != string(core.WaitingForBudget) {
+		return quote
+	}
+	if in.coversOnArrival(quote) {
+		quote.Verdict, quote.Reason, quote.Finish = v1alpha1.QuoteAllow, "", v1alpha1.Forecast{}
+		quote.Allowed, quote.Binds = &in.Count, ""
+		return quote
+	}
+	covered := *quote.Allowed
+	covered += sort.Search(in.Count-covered, func(more int) bool { return !in.coversOnArrival(q.price(covered+more+1, in.Present)) })
+	quote.Allowed = &covered
+	return quote
+}
+
+// coversOnArrival reports whether the nodes of a quote lack only quota that is back once they have booted.
+func (in ToQuoteNodes) coversOnArrival(q NodesQuote) bool {
+	return q.Reason == string(core.WaitingForBudget) && !q.Finish.To.IsZero() && !q.Finish.To.After(in.Now.Add(in.Boot))
 }
 
 // QuoteFirstNodes returns what it costs to replace the first step of the present nodes, the first two steps, and so on up

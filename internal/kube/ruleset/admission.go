@@ -26,6 +26,8 @@ type Case struct {
 	// Deployment owns the pod's ReplicaSet, Job owns the pod. nil: not known.
 	Deployment *appsv1.Deployment
 	Job        *batchv1.Job
+	// RolledOut says that the revision of the pod has completed its rollout, so the pod adds to it or replaces a lost one.
+	RolledOut bool
 	// Gated is how many pods of the namespace are held already.
 	Gated int
 	// Hopeless has the names of PullBudgets whose demand exceeds their supply.
@@ -163,7 +165,10 @@ func (r *Rules) MayPass(c Case, v Verdict) bool {
 	if !v.Hold && !v.Lead || inspect.OnlyPulls(c.Pod) || c.isPaused() {
 		return false
 	}
-	group := engine.Group{Namespace: c.Namespace.Name}
+	group := engine.Group{Namespace: c.Namespace.Name, RollsOut: !c.RolledOut}
+	if c.Deployment != nil {
+		group.OwnWaves, _ = v1alpha1.OwnWaves(c.Deployment.Annotations)
+	}
 	PolicyFor(r, c.Namespace.Labels, c.Pod.Labels).Spec.ApplyTo(&group, v1alpha1.PlaceablePods)
 	return !engine.NeedsGate(&group)
 }

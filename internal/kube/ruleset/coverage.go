@@ -84,6 +84,16 @@ func HoldsDeletions(r *Rules, workload client.Object, namespace *corev1.Namespac
 	return when != v1alpha1.PullFirstNever && mode == v1alpha1.Enforce
 }
 
+// AppliesWaves reports whether waves can limit the rollouts of a workload, because Pace holds its new pods or pulls first for it.
+func (r *Rules) AppliesWaves(object client.Object, namespace *corev1.Namespace) bool {
+	if d, isDeployment := object.(*appsv1.Deployment); isDeployment {
+		if policy := PolicyFor(r, namespace.Labels, d.Spec.Template.Labels); policy != nil && policy.Refuses(d) == "" {
+			return true
+		}
+	}
+	return HoldsDeletions(r, object, namespace)
+}
+
 // IsNetworkAgent reports whether a pod may provide the pod network of its node. Nothing tells a CNI plugin from other such agents.
 func IsNetworkAgent(p *corev1.Pod) bool {
 	return workload.IsPerNode(workload.OwnerOf(p)) && (p.Spec.HostNetwork || inspect.KeepsClusterAlive(p))

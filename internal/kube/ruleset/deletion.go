@@ -48,7 +48,7 @@ type Replacement struct {
 	MaxHold time.Duration
 	// Paused says that a person paused the workload, and Waves that the policy limits how many nodes pull at once.
 	Paused, Waves bool
-	// WaveSize is waves.size, or 0.
+	// WaveSize is [engine.Group.WaveSize].
 	WaveSize int
 }
 
@@ -110,7 +110,8 @@ func (r *Rules) NextPod(object client.Object, namespace *corev1.Namespace, sibli
 		return Replacement{}, false
 	}
 	template, _ := workload.TemplateOf(object)
-	group := engine.Group{Namespace: namespace.Name}
+	group := engine.Group{Namespace: namespace.Name, RollsOut: true}
+	group.OwnWaves, _ = v1alpha1.OwnWaves(object.GetAnnotations())
 	policy.Spec.ApplyTo(&group, v1alpha1.UnplaceablePods)
 	next := Replacement{
 		Owner:    workload.Owner{Kind: workload.KindName(object), Namespace: namespace.Name, Name: object.GetName()},
@@ -122,7 +123,7 @@ func (r *Rules) NextPod(object client.Object, namespace *corev1.Namespace, sibli
 		MaxHold:  policy.Spec.HoldFor(policy.ClassOf(sibling)),
 		Paused:   object.GetAnnotations()[v1alpha1.AnnotationPaused] != "",
 		Waves:    engine.NeedsGate(&group),
-		WaveSize: group.Waves.Size,
+		WaveSize: group.WaveSize(),
 	}
 	return next, next.When != v1alpha1.PullFirstNever
 }

@@ -120,14 +120,23 @@ func (t *Tracker) Policies() []string {
 	return names
 }
 
-// Overlapped returns the PacePolicies that lose pods to an older one, with the name of that one. It
-// finds them by the pods that exist, or if the older one selects all that the younger one does.
-func (t *Tracker) Overlapped() map[string]string {
+// Overlap says that a PacePolicy loses pods to an older one.
+type Overlap struct {
+	Older string
+	// Complete says that no pod is left for it.
+	Complete bool
+}
+
+// Overlapped returns the overlaps of PacePolicies, by name. It finds them by the pods that exist, or if the older one selects all that
+// the younger one does.
+func (t *Tracker) Overlapped() map[string]Overlap {
 	type pair struct{ younger, older *ruleset.Policy }
 	overlap := map[pair]bool{}
-	out := map[string]string{}
+	applies := map[*ruleset.Policy]bool{}
+	out := map[string]Overlap{}
 	for p, ns := range t.onePodPerGroup {
 		first := t.policies.podPolicy(p.object())
+		applies[first] = applies[first] || ns.paced
 		for _, other := range ruleset.Policies(t.policies.rules) {
 			if other != first && ns.paced && other.Selects(ns.labels, p.object().Labels) {
 				overlap[pair{other, first}] = true
@@ -137,7 +146,7 @@ func (t *Tracker) Overlapped() map[string]string {
 	for i, p := range ruleset.Policies(t.policies.rules) {
 		for _, older := range ruleset.Policies(t.policies.rules)[:i] {
 			if overlap[pair{p, older}] || older.Includes(p) {
-				out[p.Name] = older.Name
+				out[p.Name] = Overlap{Older: older.Name, Complete: !applies[p]}
 				break
 			}
 		}

@@ -295,6 +295,12 @@ func (t *groupTracker) currentGroup(g *trackedGroup) engine.Group {
 	if set, isOrdered := workload.As[workload.Ordered](w.set); isOrdered && !next.PullsFirst {
 		next.Owner.Superseded = set.HasLeftRevision(g.anyPod().object()) && ruleset.HoldsDeletions(t.policies.rules, w.set, t.pods.namespace(w.set.GetNamespace()).object)
 	}
+	next.OwnWaves = w.waves
+	if next.PullsFirst {
+		next.RollsOut = w.replacesPods()
+	} else {
+		next.RollsOut = workload.KindOf(g.owner.Kind).HashLabel != "" && w.rollsOut(t.workloads.sets[g.set])
+	}
 	if r := t.workloads.sets[g.set]; r != nil {
 		more, last := w.Ahead(&r.SetRevision, next.Lane)
 		next.More = more
@@ -380,6 +386,9 @@ func (t *groupTracker) takeOrders(owner workload.Owner, o metav1.Object) {
 	ordered := override != "" && override != w.override
 	w.paused = o.GetAnnotations()[v1alpha1.AnnotationPaused] != ""
 	w.neverPack = inspect.ForbidsPacking(o.GetAnnotations())
+	if owner.Kind != workload.RolloutKind { // its steps are its waves
+		w.waves, _ = v1alpha1.OwnWaves(o.GetAnnotations())
+	}
 	w.resumedAt = ruleset.ResumedAt(o)
 	w.override = override
 	t.findRollback(owner)

@@ -30,8 +30,8 @@ func TestPodsAlikeAreOneGroup(t *testing.T) {
 		ID: g.ID, Namespace: "shop", Workload: "Deployment/shop/web", Revision: "v1", Class: core.ClassRollout, Weight: 1,
 		Images: []engine.ImageUse{{Image: "docker.io/acme/web:v1", Accounts: []core.AccountID{"docker.io/anonymous"}}},
 		Pool:   g.Pool, Waves: engine.Waves{By: "Node"}, Follow: &engine.Follow{MinNodes: 3, Nominate: true, NewNodes: true},
-		PauseOn: feedback.Threshold{FailurePercent: 20, MinPods: 5, Window: 2 * time.Minute, ResumeBelow: 5},
-		Mode:    engine.Enforce, Owner: engine.Owner{Replaces: true, Gated: true},
+		PauseOn: feedback.Threshold{FailurePercent: 20, MinPods: 5, Window: 2 * time.Minute},
+		Mode:    engine.Enforce, RollsOut: true, Owner: engine.Owner{Replaces: true, Gated: true},
 	}
 	if diff := cmp.Diff(want, g); diff != "" {
 		t.Errorf("group (-want +got):\n%s", diff)

@@ -33,19 +33,19 @@ func TestOverlappedPolicies(t *testing.T) {
 		s.PodSelector = &metav1.LabelSelector{MatchLabels: map[string]string{"app": "web"}}
 	}
 	labelled := func(p *corev1.Pod) { p.Labels["app"] = "web" }
-	yes := map[string]string{"a-younger": "older"}
+	yes := map[string]Overlap{"a-younger": {Older: "older", Complete: true}}
 	tests := map[string]struct {
 		older, younger v1alpha1.PacePolicy
 		pod            *corev1.Pod
 		off            bool
-		want           map[string]string
+		want           map[string]Overlap
 	}{
 		"the older selects everything":            {older(all), younger(shop), nil, false, yes},
 		"both select the same":                    {older(shop), younger(shop), nil, false, yes},
-		"the older selects less, no pod shows it": {older(web), younger(shop), nil, false, map[string]string{}},
+		"the older selects less, no pod shows it": {older(web), younger(shop), nil, false, map[string]Overlap{}},
 		"a pod that both select":                  {older(web), younger(shop), kubetest.Pod("1", 1, labelled), false, yes},
-		"a pod that the younger selects":          {older(web), younger(shop), kubetest.Pod("1", 1), false, map[string]string{}},
-		"where Pace is switched off":              {older(web), younger(shop), kubetest.Pod("1", 1, labelled), true, map[string]string{}},
+		"a pod that the younger selects":          {older(web), younger(shop), kubetest.Pod("1", 1), false, map[string]Overlap{}},
+		"where Pace is switched off":              {older(web), younger(shop), kubetest.Pod("1", 1, labelled), true, map[string]Overlap{}},
 	}
 	for name, tc := range tests {
 		t.Run(name, func(t *testing.T) {

@@ -55,6 +55,27 @@ func (t *Tracker) FailingPulls() []FailingPull {
 	return t.failuresOf(all)
 }
 
+// PullFails reports whether a pod that stays fails to pull.
+func (t *Tracker) PullFails(id core.PodID) bool {
+	p := t.pods.byID[id]
+	return p != nil && !p.announced.Terminating && len(t.failures.failuresIn(p)) > 0
+}
+
+// PodsWithCondition returns the pods of opted-in namespaces that have a condition. It unpacks each of them, so it is for rare use.
+func (t *Tracker) PodsWithCondition(kind corev1.PodConditionType) (pods []*corev1.Pod) {
+	for _, ns := range t.pods.namespaces {
+		if !ns.paced {
+			continue
+		}
+		for _, p := range ns.pods {
+			if pod := p.object(); slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool { return c.Type == kind }) {
+				pods = append(pods, pod)
+			}
+		}
+	}
+	return pods
+}
+
 // FailuresOf returns the pulls that fail now for a revision of a workload.
 func (t *Tracker) FailuresOf(owner workload.Owner, revision string) []FailingPull {
 	var out []FailingPull

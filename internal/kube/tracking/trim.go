@@ -120,7 +120,8 @@ func trimmedStatus(p *corev1.Pod) corev1.PodStatus {
 	for _, c := range p.Status.Conditions {
 		lacksSandbox := c.Type == corev1.PodReadyToStartContainers && c.Status == corev1.ConditionFalse
 		lacksNode := c.Type == corev1.PodScheduled && c.Status != corev1.ConditionTrue
-		if lacksSandbox || lacksNode || c.Type == corev1.PodResizePending || c.Type == v1alpha1.ConditionHeld {
+		isOurs := c.Type == v1alpha1.ConditionHeld || c.Type == v1alpha1.ConditionRolloutPaused
+		if lacksSandbox || lacksNode || c.Type == corev1.PodResizePending || isOurs {
 			status.Conditions = append(status.Conditions, c)
 		}
 	}

@@ -45,8 +45,9 @@ type trackedWorkload struct {
 	set        client.Object      // nil: it is no [workload.Set], or was not seen yet
 	paused     bool
 	neverPack  bool
-	resumedAt  time.Time // when a person last resumed it
-	override   string    // a person's order to release its pods, as written
+	waves      engine.Waves // those that its annotations ask for
+	resumedAt  time.Time    // when a person last resumed it
+	override   string       // a person's order to release its pods, as written
 	judged     judged
 
 	// templates are those of set.
@@ -110,6 +111,25 @@ func failsToCreate(rs *appsv1.ReplicaSet) bool {
 // normal rollout: after a restart we know only of pods that serve now.
 func (w *trackedWorkload) laneOf(r *replicaSet, live int) engine.Lane {
 	return engine.LaneOf(w.GoesBack(&r.SetRevision), max(live, r.ReportedPods), r.Served)
+}
+
+// rollsOut is [engine.Group.RollsOut] for the pods of a ReplicaSet, which may be nil. A new ReplicaSet may be seen after its pods,
+// and before the change of its Deployment.
+func (w *trackedWorkload) rollsOut(r *replicaSet) bool {
+	if r == nil || r.Template == nil {
+		return true
+	}
+	isNewer := w.deployment != nil && r.Number > workload.Revision(w.deployment)
+	return isNewer || w.RollsOut(&r.SetRevision)
+}
+
+// replacesPods is [engine.Group.RollsOut] for the pulls of held deletions. A drain holds those of a workload that is complete.
+func (w *trackedWorkload) replacesPods() bool {
+	if w.deployment != nil {
+		return !w.Settled
+	}
+	counts := workload.CountsOf(w.set)
+	return !counts.Observed || counts.Updated < counts.Wanted
 }
 
 // newest returns the ReplicaSet of a Deployment's newest template, or nil while it is not known.

@@ -6,11 +6,12 @@ metadata:
   name: pull-budget-dry-run
 spec:
   args:
-  - {name: namespace}
-  - {name: rollout}
   - {name: uid}
-  - {name: hash}
-  - {name: step}
+  # Pace reads the others from the Rollout.
+  - {name: namespace, value: ""}
+  - {name: rollout, value: ""}
+  - {name: hash, value: ""}
+  - {name: step, value: ""}
   dryRun:
   - metricName: pull-budget
   metrics:

@@ -6,11 +6,12 @@ metadata:
   name: pull-budget
 spec:
   args:
-  - {name: namespace}
-  - {name: rollout}
   - {name: uid}
-  - {name: hash}
-  - {name: step}
+  # Pace reads the others from the Rollout.
+  - {name: namespace, value: ""}
+  - {name: rollout, value: ""}
+  - {name: hash, value: ""}
+  - {name: step, value: ""}
   metrics:
   - name: pull-budget
     interval: 20s

@@ -1,5 +1,5 @@
 # Beside all steps of a canary: freezes it while its pulls are throttled, and aborts it
-# when an image cannot be pulled at all. It has no end, and so is for spec.strategy.canary.analysis
+# if an image is proven bad, or all new pods have failed to pull for pauseOn.window. It has no end, and so is for spec.strategy.canary.analysis
 # only. See docs/integrations/argo-rollouts.md.
 apiVersion: argoproj.io/v1alpha1
 kind: ClusterAnalysisTemplate
@@ -7,10 +7,11 @@ metadata:
   name: pull-health
 spec:
   args:
-  - {name: namespace}
-  - {name: rollout}
   - {name: uid}
-  - {name: hash}
+  # Pace reads the others from the Rollout.
+  - {name: namespace, value: ""}
+  - {name: rollout, value: ""}
+  - {name: hash, value: ""}
   metrics:
   - name: pull-health
     interval: 10s

@@ -55,12 +55,10 @@ func (s *PacePolicySpec) engineMode() engine.Mode {
 
 func (s *PacePolicySpec) pauseThreshold() feedback.Threshold {
 	failure, _ := percent(s.PauseOn.FailureRate)
-	resume, _ := percent(s.PauseOn.ResumeBelow)
 	return feedback.Threshold{
 		FailurePercent: max(failure, 1),
 		MinPods:        int(*s.PauseOn.MinPods),
 		Window:         s.PauseOn.Window.Duration,
-		ResumeBelow:    resume,
 	}
 }
 

@@ -44,7 +44,7 @@ func TestEveryPolicyFieldReachesItsGroups(t *testing.T) {
 		"Waves.Canary":          {func(s *spec) { s.Waves.Canary = 7 }, all},
 		"Nodes.Size":            {func(s *spec) { s.Nodes.Size = 7 }, nodes},
 		"PauseOn.FailureRate":   {func(s *spec) { s.PauseOn.FailureRate = new(intstr.FromString("70%")) }, all},
-		"PauseOn.ResumeBelow":   {func(s *spec) { s.PauseOn.ResumeBelow = new(intstr.FromString("7%")) }, all},
+		"PauseOn.ResumeBelow":   {func(s *spec) { s.PauseOn.ResumeBelow = new(intstr.FromString("7%")) }, nil},
 		"PauseOn.MinPods":       {func(s *spec) { s.PauseOn.MinPods = new(int32(7)) }, all},
 		"PauseOn.Window":        {func(s *spec) { s.PauseOn.Window = &metav1.Duration{Duration: time.Hour} }, all},
 		"Weights":               {func(s *spec) { s.Weights = []v1alpha1.NamespaceWeight{{Namespace: "shop", Weight: 7}} }, pods},

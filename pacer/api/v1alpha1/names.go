@@ -56,6 +56,10 @@ const (
 	// AnnotationPullFirst on a workload overrides pullFirst.rollouts of its PacePolicy. With the value Never, on a workload or a
 	// node, it also turns pullFirst.drains off.
 	AnnotationPullFirst = "pullpace.dev/pull-first"
+	// AnnotationWaveSize on a workload is how many nodes may pull for its rollout at once, and AnnotationCanary how many of its new pods
+	// must have pulled before the others start. The waves of its PacePolicy still apply.
+	AnnotationWaveSize = "pullpace.dev/wave-size"
+	AnnotationCanary   = "pullpace.dev/canary"
 	// AnnotationDeletion is on a running pod whose deletion is held or released, or whose node has pulled ahead. Its value is a DeletionMark.
 	AnnotationDeletion = "pullpace.dev/deletion"
 	// AnnotationSeen says that the webhook saw a pod.
@@ -98,6 +102,13 @@ const (
 
 	// ConditionHeld is the condition of a pod that says why it waits.
 	ConditionHeld = "pullpace.dev/Held"
+	// ConditionRolloutPaused is on one failing pod of a revision while Pace pauses that revision. Its reason is ReasonBadImage if the
+	// image is proven bad, BreakerOpen if all pulls of the account wait, and otherwise ReasonPullsFailing.
+	ConditionRolloutPaused = "pullpace.dev/RolloutPaused"
+	ReasonBadImage         = "BadImage"
+	ReasonPullsFailing     = "PullsFailing"
+	// ConditionApplies of a PacePolicy is False if older policies take all the pods that it selects.
+	ConditionApplies = "Applies"
 	// ConditionPullBudgetGranted is the condition of a node that says whether it was released. Nodes have it while a
 	// policy holds nodes.
 	ConditionPullBudgetGranted = "pullpace.dev/PullBudgetGranted"

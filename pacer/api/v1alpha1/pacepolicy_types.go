@@ -17,6 +17,7 @@ import (
 // +kubebuilder:printcolumn:name="Slipped",type=integer,JSONPath=`.status.slipped`
 // +kubebuilder:printcolumn:name="Gate",type=string,JSONPath=`.status.conditions[?(@.type=="GateActive")].status`
 // +kubebuilder:printcolumn:name="Ready",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].status`
+// +kubebuilder:printcolumn:name="Applies",type=string,JSONPath=`.status.conditions[?(@.type=="Applies")].status`
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 type PacePolicy struct {
 	metav1.TypeMeta   `json:",inline"`
@@ -173,15 +174,16 @@ type PacePolicySpec struct {
 	PullFirst *PullFirst `json:"pullFirst,omitempty"`
 	// Placement configures image-aware placement, which prefers nodes that already have a pod's image.
 	Placement *Placement `json:"placement,omitempty"`
-	// Waves limits how many nodes pull a workload's images at the same time.
+	// Waves limits how many nodes pull a workload's images at the same time. The annotations
+	// pullpace.dev/wave-size and pullpace.dev/canary on a workload narrow that for its rollouts.
 	Waves *Waves `json:"waves,omitempty"`
 	// Nodes configures whether Pace, in Enforce mode, taints new nodes until there is quota for their
 	// DaemonSet images. Tainting nodes requires the permissions that `kubectl pace install
 	// --node-waves` grants. If several policies enable node holds, the oldest policy applies.
 	Nodes *Nodes `json:"nodes,omitempty"`
-	// PauseOn sets how many pulls must fail for an unknown cause before Pace pauses a workload's
-	// revision. If an image is known to be missing, private or built for another platform, the
-	// revision is paused immediately.
+	// PauseOn sets how many pulls of a rollout must fail, for any cause, before Pace pauses it. Pace also
+	// pauses a rollout if all its new pods fail, or if its image is proven bad. One successful pull ends
+	// the pause.
 	PauseOn *PauseOn `json:"pauseOn,omitempty"`
 	// Rollouts configures how Pace acts on Argo Rollouts, apart from answering the queries of their
 	// analysis steps.
@@ -311,9 +313,10 @@ type Nodes struct {
 
 // Rollouts configures what Pace does to Argo Rollouts.
 type Rollouts struct {
-	// AbortBadImage aborts a Rollout if one of its images is missing, denied or built for another platform. It does so even
-	// if the Rollout has no analysis, or if Argo ignores the analysis, as with Istio's subset routing. AbortBadImage
-	// requires Enforce mode and the role in manifests/integrations/argo-rollouts.
+	// AbortBadImage aborts a Rollout if one of its images is proven bad, or if all its new pods have failed to pull for a
+	// whole pauseOn.window without being throttled. It does so even if the Rollout has no analysis, or if Argo ignores the
+	// analysis, as with Istio's subset routing. AbortBadImage requires Enforce mode and the role in
+	// manifests/integrations/argo-rollouts.
 	AbortBadImage bool `json:"abortBadImage,omitempty"`
 }
 
@@ -327,12 +330,13 @@ type PauseOn struct {
 	// 5.
 	// +kubebuilder:validation:Minimum=1
 	MinPods *int32 `json:"minPods,omitempty"`
-	// Window is the period over which Pace calculates the failure rate. Defaults to 2m.
+	// Window is the period over which Pace calculates the failure rate. An Argo Rollout is aborted once
+	// all its new pods have failed for this long. Defaults to 2m.
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=40
 	// +kubebuilder:validation:XValidation:rule="duration(self) > duration('0s') && duration(self) <= duration('24h')",message="pauseOn.window must be a duration above zero and at most 24h"
 	Window *metav1.Duration `json:"window,omitempty"`
-	// ResumeBelow is the failure rate below which the workload resumes. Defaults to "5%".
+	// ResumeBelow is ignored, because one successful pull ends a pause.
 	// +kubebuilder:validation:XValidation:rule="type(self) == string ? self.matches('^([0-9]|[1-9][0-9]|100)%$') : type(self) == int && self >= 0 && self <= 100",message="pauseOn.resumeBelow must be a percentage from 0% to 100%, such as 20%"
 	ResumeBelow *intstr.IntOrString `json:"resumeBelow,omitempty"`
 }
@@ -355,7 +359,7 @@ type PacePolicyStatus struct {
 	GateAskedAt *metav1.Time `json:"gateAskedAt,omitempty"`
 	// AutoscalerNamespace is the namespace in which Pace has found the status of cluster-autoscaler.
 	AutoscalerNamespace string `json:"autoscalerNamespace,omitempty"`
-	// Conditions are Ready, GateActive and NoneSlipped. NodesHeld is added if the policy taints new nodes. Overlapped is
+	// Conditions are Ready, Applies, GateActive and NoneSlipped. NodesHeld is added if the policy taints new nodes. Overlapped is
 	// added if an older policy applies to some of its pods. PacingWithheld is added if the policy asks for pacing in an
 	// installation without it.
 	// +listType=map

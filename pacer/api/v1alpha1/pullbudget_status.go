@@ -34,6 +34,9 @@ type PullBudgetStatus struct {
 	// pods passed unguarded, and longer if the autoscaler ignored gated pods.
 	// +kubebuilder:validation:MaxItems=100
 	ScaleUps []ScaleUpStatus `json:"scaleUps,omitempty"`
+	// BootTimes lists how long the nodes of each pool take to boot. Only the PullBudget whose name sorts first has them.
+	// +kubebuilder:validation:MaxItems=50
+	BootTimes []BootTime `json:"bootTimes,omitempty"`
 	// AnonymousPullSecrets lists pull secrets that contain no credentials for Docker Hub. Pace adds a secret when Docker Hub
 	// throttles its pod as an anonymous client. Pace's automatic PullBudget for Docker Hub covers pods that have no pull
 	// secrets, or only secrets from this list.

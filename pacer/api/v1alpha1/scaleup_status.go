@@ -63,6 +63,39 @@ type UnguardedPods struct {
 	Workload string `json:"workload,omitempty"`
 }
 
+// BootTime is how long before their quota Pace asks for the nodes of a pool.
+type BootTime struct {
+	// Pool is the name of the NodePool or node group.
+	// +kubebuilder:validation:MaxLength=253
+	Pool string `json:"pool"`
+	// Took is the shortest time from a request for nodes until the first of them accepted pods.
+	Took metav1.Duration `json:"took"`
+}
+
+// NewBootTimes returns boot times as they are stored.
+func NewBootTimes(boots []engine.BootTime) []BootTime {
+	return convertAll(boots, func(b engine.BootTime) BootTime {
+		return BootTime{Pool: truncate(b.Pool, maxPoolName), Took: metav1.Duration{Duration: b.Took}}
+	})
+}
+
+// BootTimes returns the boot times that the last leader had measured.
+func (b *PullBudget) BootTimes() []engine.BootTime {
+	return convertAll(b.Status.BootTimes, func(b BootTime) engine.BootTime { return engine.BootTime{Pool: b.Pool, Took: b.Took.Duration} })
+}
+
+// BootTimeOf returns how long the controller takes the nodes of a pool to boot.
+func BootTimeOf(budgets []PullBudget, pool string) time.Duration {
+	for i := range budgets {
+		for _, boot := range budgets[i].Status.BootTimes {
+			if boot.Pool == pool {
+				return boot.Took.Duration
+			}
+		}
+	}
+	return engine.AssumedBoot
+}
+
 // These are the bounds of the schema. The API server rejects a status that exceeds one, and no pod is released without a status.
 const (
 	mostScaleUps         = 100

@@ -197,14 +197,14 @@ func sumOfDays(uses []DayUse) (sum DayUse) {
 	return sum
 }
 
-// publicPolicy returns what tells a tenant whether the policy applies to a workload, and whether Pace keeps its old pods.
+// publicPolicy returns what tells a tenant whether the policy applies to a workload, and how Pace treats its rollouts.
 func publicPolicy(p *PacePolicy) PacePolicy {
 	spec := p.Spec.DeepCopy()
 	out := PacePolicy{
 		ObjectMeta: metav1.ObjectMeta{Name: p.Name},
 		Spec: PacePolicySpec{
 			Mode: spec.Mode, NamespaceSelector: spec.NamespaceSelector, PodSelector: spec.PodSelector, MaxHold: spec.MaxHold,
-			MaxGatedPerNamespace: spec.MaxGatedPerNamespace, DeleteFirst: spec.DeleteFirst,
+			MaxGatedPerNamespace: spec.MaxGatedPerNamespace, DeleteFirst: spec.DeleteFirst, Waves: spec.Waves, PauseOn: spec.PauseOn,
 		},
 		Status: PacePolicyStatus{GateAskedAt: p.Status.GateAskedAt},
 	}

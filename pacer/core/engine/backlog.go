@@ -141,7 +141,7 @@ func (s *snapshot) waitsForUnits(g *group) (backlogged, bool) {
 
 // waitsPlainly reports whether no pod of a group is on its way to a node, and no person, wave or lane has a say in when the next starts.
 func waitsPlainly(g *group) bool {
-	if g.Lane != LaneNormal || g.Whole || g.Paused || g.Waves.Size+g.Waves.Canary > 0 {
+	if g.Lane != LaneNormal || g.Whole || g.Paused || g.hasWaves() {
 		return false
 	}
 	return g.goNow+g.goFirst+g.foreignGated+len(g.unbound.pods) == 0

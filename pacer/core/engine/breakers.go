@@ -19,23 +19,6 @@ const nodeFailingFor = 10 * time.Minute
 // machine reported failed pulls after 10 to 17 s.
 const excusedFor = 30 * time.Second
 
-// breakers finds out whether an account, a revision or a node is to blame for failing pulls, and opens its circuit breaker.
-type breakers struct {
-	cluster       *cluster
-	openRevisions []*revision // those whose breaker is not closed, sorted
-	failingNodes  []*node     // the nodes that are to blame for failures, sorted
-	egressRates   map[string]*feedback.Rate
-	beside        feedback.Pulls // what fails and succeeds beside a pull
-	answers       map[core.Image]imageAnswer
-}
-
-// imageAnswer is what a registry told Pace about an image.
-type imageAnswer struct {
-	heardAt time.Time
-	missing bool
-	denied  bool
-}
-
 func newBreakers(c *cluster) *breakers {
 	return &breakers{cluster: c, egressRates: map[string]*feedback.Rate{}, answers: map[core.Image]imageAnswer{}}
 }
@@ -43,6 +26,7 @@ func newBreakers(c *cluster) *breakers {
 // reset forgets everything but the revisions that fail. Call it after the cluster was reset.
 func (b *breakers) reset() {
 	b.failingNodes = nil
+	b.failingRollouts = nil
 	b.egressRates = map[string]*feedback.Rate{}
 	b.beside = feedback.Pulls{}
 	for _, r := range b.openRevisions {
@@ -50,6 +34,8 @@ func (b *breakers) reset() {
 		r.groups = nil
 		r.running = nil
 		r.rate.Clear()
+		r.rollout = feedback.Rollout{}
+		r.allFailSince = time.Time{}
 		b.cluster.addRevision(r)
 	}
 }
@@ -60,7 +46,6 @@ func (b *breakers) record(p *pod, f PullFailed) {
 		failed := attempt(p, g, n, f.Image)
 		failed.Failure = f.Failure
 		b.beside.Failed(f.At, failed)
-		g.revision.rate.Fail(f.At, f.Pod, feedback.Where{Node: n.ID, Revision: g.revision.name, Egress: n.Egress}, f.Class)
 	}
 }
 
@@ -110,6 +95,7 @@ func (b *breakers) blame(now time.Time, a *account, p *pod, f PullFailed, isNew 
 	}
 	if staysOpen {
 		a.breaker.Open(f.At, a.breaker.Cause, feedback.Wait{Told: min(f.RetryAfter, quota.MaxRetryAfter)})
+		b.pauseIfFailing(now, a, p, f, a.breaker.Cause)
 		return
 	}
 	e := b.evidence(now, p, f)
@@ -118,9 +104,14 @@ func (b *breakers) blame(now time.Time, a *account, p *pod, f PullFailed, isNew 
 	if a != nil && a.trial.pod == f.Pod && !(fault.PausesAccount() && f.tellsOfAccount()) && f.Class != feedback.KubeletQPS {
 		a.trial = trial{} // it told nothing about the account
 	}
-	if g := p.group.Get(); g != nil && b.blameRevision(now, g.revision, f, fault, cause) {
-		return
+	if g := p.group.Get(); g == nil || !b.pauseIfProven(now, g.revision, f, fault, cause) {
+		b.blameNodeOrAccount(now, a, p, f, fault, cause)
 	}
+	b.pauseIfFailing(now, a, p, f, cause)
+}
+
+// blameNodeOrAccount takes in a failure for which the image is not shown to be at fault.
+func (b *breakers) blameNodeOrAccount(now time.Time, a *account, p *pod, f PullFailed, fault feedback.Fault, cause feedback.Cause) {
 	// A rate tells whether one node has lost its route to the registry, or all have. Such failures also pass by themselves.
 	lostItsRoute := fault.Part == feedback.AtNode && f.Class.OfRoute() && !f.Mirrored
 	switch {
@@ -147,14 +138,17 @@ func (b *breakers) hearImage(now time.Time, s ImageShape) {
 		}
 		last := p.failureOf(s.Image)
 		g := p.group.Get()
-		if last == nil || g == nil || !g.revision.breaker.Closed() {
+		if last == nil || g == nil || (!g.revision.breaker.Closed() && !g.revision.unproven) {
 			continue
 		}
 		f := PullFailed{Pod: p.id, Image: s.Image, Account: last.account, At: last.failedAt.Time(), Failure: failing.Failure}
 		b.record(p, f)
 		e := b.evidence(now, p, f)
-		if fault := e.Judge(); fault.HoldsRevision() {
-			b.blameRevision(now, g.revision, f, fault, feedback.CauseOf(e, fault))
+		switch fault := e.Judge(); {
+		case fault.HoldsRevision():
+			b.pauseIfProven(now, g.revision, f, fault, feedback.CauseOf(e, fault))
+		case g.revision.breaker.Closed() && (s.Missing || s.Denied):
+			b.pauseIfFailing(now, b.cluster.accounts[f.Account], p, f, feedback.CauseOf(e, fault))
 		}
 	}
 }
@@ -262,43 +256,6 @@ func (b *breakers) blameNode(n *node, f PullFailed, cause feedback.Cause) {
 	n.breaker.Open(f.At, cause, feedback.Wait{Told: nodeFailingFor})
 }
 
-// blameRevision holds a revision if its image is shown to be at fault, and starts it again if something else is. It
-// returns false if the failure may say something about others.
-func (b *breakers) blameRevision(now time.Time, r *revision, f PullFailed, fault feedback.Fault, cause feedback.Cause) bool {
-	isHeld := !r.breaker.Closed()
-	switch {
-	case fault.HoldsRevision() && f.Class == feedback.Unknown && !isHeld:
-		own := r.rate.Judge(now, r.pauseOn, 1, func(feedback.Where) int { return 0 })
-		if own.Blame == feedback.NoBlame {
-			return false // too few failures to say that of a message that nobody understands
-		}
-		cause = cause.Counted(own.Cause)
-	case fault.HoldsRevision(), isHeld && fault.Part == feedback.Unclear:
-	case isHeld && r.heldFor == f.Image && r.breaker.Cause.Class == f.Class: // the same message means something else by now
-		r.breaker.Close(now)
-		r.trial = trial{}
-		return false
-	default:
-		return false
-	}
-	r.heldFor = f.Image
-	b.listOpen(r)
-	s := feedback.Settings{}.WithDefaults()
-	lot := hash.Jitter(b.cluster.cfg.Seed, r.name, r.breaker.Opened, r.breaker.Failed)
-	r.trial.fails(&r.breaker, f, cause, feedback.Wait{Base: s.Base, Max: s.Max, Lot: lot})
-	return true
-}
-
-func (b *breakers) listOpen(r *revision) {
-	if slices.Contains(b.openRevisions, r) {
-		return
-	}
-	b.openRevisions = append(b.openRevisions, r)
-	slices.SortFunc(b.openRevisions, func(x, y *revision) int {
-		return cmp.Or(cmp.Compare(x.workload, y.workload), cmp.Compare(x.revision, y.revision))
-	})
-}
-
 // pullSucceeded counts a success. Call it before the failures of its pods are forgotten.
 func (b *breakers) pullSucceeded(now time.Time, running *pull) {
 	if b.cluster.replacing {
@@ -329,7 +286,7 @@ func (b *breakers) pullSucceeded(now time.Time, running *pull) {
 		}
 		if g != nil && (failed || p.phase == PodPulled) {
 			g.revision.rate.Succeed(now, p.id, g.PauseOn.WithDefaults().Window)
-			g.revision.breaker.Succeed(now)
+			b.imageServed(now, g, image)
 		}
 	}
 	if a.breaker.Closed() || b.cluster.pricesAt(now).passesThrottle(image, a) {
@@ -359,7 +316,7 @@ func (b *breakers) resume(now time.Time, a *account) {
 }
 
 // forgetFailures forgets the failures of a pod for an image that is there now, or for all images ("").
-func (b *breakers) forgetFailures(now time.Time, p *pod, image core.Image) {
+func (b *breakers) forgetFailures(p *pod, image core.Image) {
 	if len(p.failures) == 0 {
 		return
 	}
@@ -368,6 +325,9 @@ func (b *breakers) forgetFailures(now time.Time, p *pod, image core.Image) {
 			return false
 		}
 		b.beside.Forget(p.id, f.image)
+		if g := p.group.Get(); g != nil {
+			g.revision.rollout.Forget(p.id, f.image)
+		}
 		if a := b.cluster.accounts[f.account]; a != nil {
 			a.failureRate.Forget(p.id)
 		}
@@ -379,10 +339,5 @@ func (b *breakers) forgetFailures(now time.Time, p *pod, image core.Image) {
 		return
 	}
 	p.failingRevision = nil
-	r.rate.Forget(p.id)
 	r.failingPods--
-	if r.failingPods == 0 && r.breaker.Passed > 0 {
-		r.breaker.Close(now)
-		r.trial = trial{}
-	}
 }

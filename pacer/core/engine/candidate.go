@@ -29,6 +29,8 @@ type candidate struct {
 	// aged and unitsPerPod order the candidates; see rank.
 	aged        bool
 	unitsPerPod float64
+	lacksPod    bool // see group.lacksPod
+	small       bool // it awaits new nodes, and needs few of their pulls
 
 	throttledNodes bitset.Set // where the HEAD of its pods would be throttled when the turn began
 

@@ -42,6 +42,7 @@ type cluster struct {
 	refusals        lost.Refusals
 	users           map[core.Image]*imageUsers
 	scaleUps        []ScaleUp // as of the last decision, sorted by pool
+	boots           bootTimes
 	lastOpenedAt    time.Time // when a node last had room for the first time
 	reviewBeliefsAt time.Time
 
@@ -62,7 +63,7 @@ func newCluster(cfg Config) *cluster {
 	return c
 }
 
-// reset forgets everything but the accounts, the evictions and what is known of images.
+// reset forgets everything but the accounts, the evictions, the boot times and what is known of images.
 func (c *cluster) reset() {
 	c.nodes = newNodeTable()
 	c.pools = map[core.PoolID]*pool{}
@@ -75,6 +76,7 @@ func (c *cluster) reset() {
 	c.runs = lost.Runs[*node]{}
 	c.refusals = lost.Refusals{}
 	c.users = map[core.Image]*imageUsers{}
+	c.boots = bootTimes{took: c.boots.took}
 	c.groupList = nil
 	c.revisionList = nil
 	c.separations = nil
@@ -397,6 +399,9 @@ func (c *cluster) observeSpare(now time.Time, s Spare) {
 	if s.Pods > 0 && n.openedAt.IsZero() {
 		n.openedAt = now
 		c.lastOpenedAt = now
+		if len(c.boots.requestedAt) > 0 {
+			c.boots.opened = append(c.boots.opened, n)
+		}
 	}
 }
 

@@ -69,31 +69,28 @@ func (t *turn) stoppedBy(c *candidate) (core.Reason, core.AccountID) {
 	return "", ""
 }
 
-// revisionStops reports whether the breaker of a revision lets no pod of it start now.
-func (t *turn) revisionStops(r *revision) bool {
-	breaker := t.snapshot.openBreakerOf(r)
-	if breaker == nil {
+// isPaused reports whether the circuit breaker of an account keeps its pods from pulling as usual. On a contested account throttling
+// is normal, and stops nobody.
+func (a *accountState) isPaused() bool {
+	switch {
+	case a.breaker.Closed():
+		return false
+	case a.breaker.Cause.Class != feedback.Throttled:
+		return true
+	case a.unlimited && a.account.ledger.Shares(): // the first attempt that gets through serves all nodes
+		return false
+	case a.learned != nil && a.learned.InFlight > 0: // the learned limit paces the pods
 		return false
 	}
-	if !breaker.MayTry(t.now, false) || r.failingPods > 0 {
-		return true
-	}
-	return t.triedRevisions[r] || t.cluster.trialRuns(t.now, r.trial)
+	return !a.contested
 }
 
-// accountStops reports whether the breaker of an account lets no pod start now. On a contested account throttling is
-// normal, and stops nobody.
+// accountStops reports whether the breaker of an account lets no pod start now.
 func (t *turn) accountStops(a *account) bool {
 	state := t.snapshot.of(a)
 	breaker := &state.breaker
-	if breaker.Closed() || (state.contested && breaker.Cause.Class == feedback.Throttled) {
+	if !state.isPaused() {
 		return false
-	}
-	if state.unlimited && a.ledger.Shares() && breaker.Cause.Class == feedback.Throttled {
-		return false // the first attempt that gets through serves all nodes
-	}
-	if state.learned != nil && state.learned.InFlight > 0 && breaker.Cause.Class == feedback.Throttled {
-		return false // the learned limit paces the pods
 	}
 	if state.trialGoes || breaker.State == feedback.Paused || !breaker.MayTry(t.now, a.headTells(t.now)) {
 		return true
@@ -112,4 +109,24 @@ func (t *turn) outOfReach(c *candidate) bool {
 	default:
 		return t.snapshot.named(account).breaker.Cause.Class != feedback.Throttled
 	}
+}
+
+// revisionStops reports whether the pause of a revision lets no pod of it start now. If none of its pods fails any more, as after a
+// person has deleted them, one may try at once.
+func (t *turn) revisionStops(r *revision) bool {
+	breaker := t.snapshot.openBreakerOf(r)
+	switch {
+	case breaker == nil:
+		return false
+	case t.triedRevisions[r] || t.cluster.trialRuns(t.now, r.trial):
+		return true
+	case r.failingPodCount() == 0:
+		return false
+	case !r.unproven:
+		return true
+	case t.now.Before(breaker.Until):
+		t.wakeAt(breaker.Until)
+		return true
+	}
+	return false
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/pullpace/pace/pacer/core/engine/internal/bitset"
 )
 
-// waveConstraint applies the canary and the wave size of a policy.
+// waveConstraint applies the canaries and the wave sizes of a policy and of a workload.
 type waveConstraint struct{}
 
 func (waveConstraint) Allow(r Request) Verdict {
@@ -31,7 +31,7 @@ func (waveConstraint) Reserve(r Request) {
 
 func (waveConstraint) Headroom(Usage) core.Units { return Unbounded }
 
-func (waveConstraint) Gates(g *Group) bool { return g.Waves.Size+g.Waves.Canary > 0 }
+func (waveConstraint) Gates(g *Group) bool { return g.hasWaves() }
 
 // waveOf returns how many pods of a candidate may be released in a turn. Call it when it is known whether they follow their
 // image.
@@ -45,7 +45,7 @@ func (t *turn) waveOf(c *candidate) wave {
 		w.places = max(0, g.AtOnce-g.prePullPods())
 		w.reason = core.WaveFull
 	}
-	if g.Whole || g.Lane == LaneRollback || (g.Waves.Size <= 0 && g.Waves.Canary <= 0) {
+	if g.Whole || g.Lane == LaneRollback || !g.hasWaves() {
 		return w
 	}
 	released, ungated := t.cluster.unbound(g, t.now)
@@ -63,17 +63,20 @@ func (t *turn) waveOf(c *candidate) wave {
 			c.targets.listed.AddAll(t.cluster.nodes.alive.Without(t.cluster.nodes.setOf(nodes)))
 		}
 	}
+	size = smallerLimit(size, g.ownWaves().Size)
 	switch {
 	case size <= 0:
 	case c.targets != nil:
 		w.pulls = max(0, size-c.unboundPods-t.nodesPulling(g))
 	default:
-		w.places = max(0, size-pulling)
+		w.places = min(w.places, max(0, size-pulling))
 		w.reason = core.WaveFull
 	}
-	if canaries := g.Waves.Canary - g.pastPulls; canaries > 0 && canaries-pulling < w.places {
-		w.places = max(0, canaries-pulling)
-		w.reason = core.Canary
+	for _, canary := range []int{g.Waves.Canary, g.ownWaves().Canary} {
+		if missing := canary - g.pastPulls; missing > 0 && missing-pulling < w.places {
+			w.places = max(0, missing-pulling)
+			w.reason = core.Canary
+		}
 	}
 	return w
 }

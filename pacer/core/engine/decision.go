@@ -22,6 +22,8 @@ type Decision struct {
 	Accounts []View    `json:"accounts,omitempty"`
 	// Failing lists the workload revisions and nodes that are to blame for failing pulls, sorted.
 	Failing []Failing `json:"failing,omitempty"`
+	// Rollouts are the revisions that failing pulls pause or make hopeless. They are in no trace.
+	Rollouts []FailingRollout `json:"-"`
 	// FailingPods is how many pods wait on their node after a failed pull. It is in no trace.
 	FailingPods int `json:"-"`
 	// Evictions are carried out after the releases.
@@ -39,7 +41,23 @@ type Failing struct {
 	Workload string      `json:"workload,omitempty"`
 	Revision string      `json:"revision,omitempty"`
 	Node     core.NodeID `json:"node,omitempty"`
+	// Proven says that the image of a revision is shown to be at fault. It is in no trace.
+	Proven bool `json:"-"`
 	feedback.View
+}
+
+// FailingRollout is a revision whose pods fail to pull.
+type FailingRollout struct {
+	Workload, Revision string
+	Cause              feedback.Cause
+	// Paused says that its further pods wait.
+	Paused bool
+	// Account is set if the circuit breaker of that account is the pause, so that other workloads wait too.
+	Account core.AccountID
+	// Proven says that its image is shown to be at fault.
+	Proven bool
+	// Hopeless says that the image is proven bad, or that all pods have failed for a whole pauseOn.window without being throttled.
+	Hopeless bool
 }
 
 // Release lets Count pods of a group go.

@@ -239,12 +239,15 @@ func (e *Engine) commit(t *turn) {
 		e.cluster.forgetIfUnused(r)
 		return r.breaker.Closed()
 	})
+	e.breakers.failingRollouts = slices.DeleteFunc(e.breakers.failingRollouts, func(r *revision) bool { return !r.hasFailingRollout() })
 	e.breakers.failingNodes = slices.DeleteFunc(e.breakers.failingNodes, func(n *node) bool {
 		if !t.snapshot.avoids(n) {
 			n.breaker = nil
 		}
 		return n.breaker == nil
 	})
+	e.cluster.noteBooted(t.now)
+	e.cluster.noteRequests(t.now)
 	e.cluster.scaleUps = t.decision.ScaleUps
 	e.cluster.markedReleases = t.markedReleases
 	for _, c := range t.candidates {

@@ -338,12 +338,16 @@ type Group struct {
 	LaterImages []core.Image `json:"laterImages,omitempty"`
 	// Back are the images that a rollback would run instead, while a rollout of the group is under way. A reserve for
 	// rollbacks keeps units for them.
-	Back   []ImageUse `json:"back,omitempty"`
-	More   int        `json:"more,omitempty"` // how many pods of this revision are still to be created
-	Waves  Waves      `json:"waves,omitzero"`
-	Follow *Follow    `json:"follow,omitempty"` // nil: the scheduler alone chooses the nodes
-	Paused bool       `json:"paused,omitempty"` // holds the group
-	// PauseOn says when failing pulls pause the revision.
+	Back  []ImageUse `json:"back,omitempty"`
+	More  int        `json:"more,omitempty"` // how many pods of this revision are still to be created
+	Waves Waves      `json:"waves,omitzero"`
+	// OwnWaves are those that its workload asks for, by node. They apply beside Waves, while the revision rolls out.
+	OwnWaves Waves `json:"ownWaves,omitzero"`
+	// RollsOut says that its revision is the newest, has not completed its rollout, and is no rollback.
+	RollsOut bool    `json:"rollsOut,omitempty"`
+	Follow   *Follow `json:"follow,omitempty"` // nil: the scheduler alone chooses the nodes
+	Paused   bool    `json:"paused,omitempty"` // holds the group
+	// PauseOn says when failing pulls pause the revision while it rolls out.
 	PauseOn feedback.Threshold `json:"pauseOn,omitzero"`
 	// Resumed is when a person last ordered to go on. Earlier failures no longer count against the revision.
 	Resumed time.Time `json:"resumed,omitzero"`

@@ -371,9 +371,10 @@ func (x explainer) tellFailing(b *breakers) {
 	t := x.turn
 	for _, r := range b.openRevisions {
 		if breaker := t.snapshot.openBreakerOf(r); breaker != nil {
-			t.decision.Failing = append(t.decision.Failing, Failing{Workload: r.workload, Revision: r.revision, View: breaker.View()})
+			t.decision.Failing = append(t.decision.Failing, Failing{Workload: r.workload, Revision: r.revision, Proven: !r.unproven, View: breaker.View()})
 		}
 	}
+	t.tellRollouts(b)
 	for _, n := range b.failingNodes {
 		if t.snapshot.avoids(n) {
 			t.decision.Failing = append(t.decision.Failing, Failing{Node: n.ID, View: n.breaker.View()})

@@ -42,6 +42,10 @@ func (t *pullTracker) observeFailed(now time.Time, f PullFailed) (changed bool) 
 // noteFailure keeps a failure with its pod, and books its pull. It returns false if only its time differs from the last one.
 func (t *pullTracker) noteFailure(now time.Time, a *account, p *pod, f *PullFailed) (changed bool) {
 	next := t.describeFailure(now, a, f)
+	next.since = stamp.Of(now)
+	if t.cluster.replacing {
+		next.since = p.boundSince()
+	}
 	changed = p.keepFailure(next)
 	switch {
 	case a == nil || !f.tellsOfAccount():

@@ -337,3 +337,18 @@ func (r *revision) noteSize(image core.Image, bytes int64) {
 	}
 	r.sizes[image] = bytes
 }
+
+// lacksPod reports whether a group belongs to a service of which no pod has its images, or is about to get them.
+func (g *group) lacksPod() bool {
+	if g.Pinned || !g.Owner.Replaces {
+		return false
+	}
+	for _, r := range g.revision.owner.revisions {
+		for _, other := range r.groups {
+			if !other.Pinned && other.podsOnNodes()+len(other.unbound.pods) > other.failing {
+				return false
+			}
+		}
+	}
+	return true
+}

@@ -2,14 +2,10 @@ package engine
 
 import (
 	"math"
-	"slices"
 	"time"
 
 	"github.com/pullpace/pace/pacer/core"
 )
-
-// nodesAhead is how long before their quota pods ask for nodes. Nearly all nodes boot in less.
-const nodesAhead = 5 * time.Minute
 
 // nodeBill adds up the least that new nodes and their pods will cost.
 //
@@ -93,8 +89,9 @@ func (b *nodeBill) left(t *turn, c *candidate, a *accountState) core.Units {
 	return t.snapshot.free(a, c.group.Class) - core.Units(b.units[a])
 }
 
-// isCovered reports whether an account pays the bill in time, without the reserve that the candidate's class may not spend. The first
-// pods wait for three quarters of the limit at most, because their nodes may cost more than the account ever has.
+// isCovered reports whether an account pays the bill by the time that the nodes arrive, without the reserve that the candidate's
+// class may not spend. The first pods wait for three quarters of the limit at most, because their nodes may cost more than the account
+// ever has.
 func (b *nodeBill) isCovered(t *turn, c *candidate, a *accountState, isFirst bool) bool {
 	bill := core.Units(b.units[a])
 	if isFirst {
@@ -102,29 +99,16 @@ func (b *nodeBill) isCovered(t *turn, c *candidate, a *accountState, isFirst boo
 	}
 	reserve := t.snapshot.free(a, core.ClassNodeCritical) - t.snapshot.free(a, c.group.Class)
 	units := a.used + reserve + bill
-	lead := t.leadTime(c.group, a)
+	lead := t.cluster.bootTimeOf(c.group.Pool)
 	if a.supply.Covers(units, lead) {
 		return true
 	}
-	switch { // the quota comes closer without an event
-	case lead == 0:
-	case a.supply.Covers(units, lead+time.Minute):
+	if a.supply.Covers(units, lead+time.Minute) { // the quota comes closer without an event
 		t.expireAt(t.now)
-	default:
+	} else {
 		t.expireAt(t.now.Add(time.Minute))
 	}
 	return false
-}
-
-// leadTime returns how long before their quota the pods of a group ask for nodes. DaemonSets that start ahead of it are throttled,
-// which is worth it only if the window is so short that booting would take much of it.
-func (t *turn) leadTime(g *group, a *accountState) time.Duration {
-	growth := t.cluster.pools[g.Pool].Growth
-	isCharged := func(u ImageUse) bool { return slices.Contains(t.cluster.accountsOfNewNode(growth, &u), a.account.ID) }
-	if a.ledger.Window() >= 10*nodesAhead && slices.ContainsFunc(growth.Bundle, isCharged) {
-		return 0
-	}
-	return nodesAhead
 }
 
 // addNodes adds the DaemonSets of the nodes that some pods need. The ledgers already count those of nodes that exist or are coming.

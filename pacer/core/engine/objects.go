@@ -135,12 +135,26 @@ type revision struct {
 	// scalesUp says that the last burst added pods to those that ran, and replaced none.
 	scalesUp bool
 
-	breaker     feedback.Breaker
-	rate        feedback.Rate
-	pauseOn     feedback.Threshold
-	heldFor     core.Image // the image that is at fault; empty after a restart
-	trial       trial
-	failingPods int // how many of its pods failed to pull last
+	breaker  feedback.Breaker // open while it is paused; see pause.go
+	unproven bool             // it is paused although its image is not proven bad
+	heldFor  core.Image       // the image that pauses it; empty after a restart
+	trial    trial
+
+	pauseOn      feedback.Threshold
+	rollout      feedback.Rollout
+	last         lastFailure
+	allFailSince time.Time // zero: some of its pods do not fail
+
+	rate        feedback.Rate // its successful pulls, which tell it apart from a failing account
+	failingPods int           // how many of its pods failed to pull last, for another cause than a rate limit
+}
+
+// lastFailure is the newest failed pull of a rollout.
+type lastFailure struct {
+	image     core.Image
+	account   *account // nil: none pays for it
+	cause     feedback.Cause
+	throttled bool // the registry throttles, or may do so in disguise
 }
 
 // group is a Group with its pods. It counts them as they come and go, so that a turn looks at groups and not at pods.
@@ -274,6 +288,7 @@ type pod struct {
 type failure struct {
 	image     core.Image
 	account   core.AccountID
+	since     stamp.Time // when the first attempt failed
 	failedAt  stamp.Time
 	free      bool // the attempt cannot have cost anything
 	throttled bool // the registry refused it because of a rate limit

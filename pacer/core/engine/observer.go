@@ -101,7 +101,8 @@ func (o *observer) observeGroup(now time.Time, g Group) {
 		return
 	}
 	if g.Resumed.After(known.Resumed) {
-		known.revision.breaker.Close(now)
+		known.revision.endPause(now)
+		known.revision.rollout.Excuse(now)
 	}
 	moved := known.Workload != g.Workload || known.Revision != g.Revision
 	if moved {
@@ -155,7 +156,7 @@ func (o *observer) observePod(now time.Time, seen *Pod) {
 		o.pulls.leave(now, p, (*node).abandoned)
 		// A new PullBudget or policy changes the group too. The pod fails as before, and nobody tells that again.
 		if !failsAlikeIn(p, c.groups[seen.Group]) {
-			o.breakers.forgetFailures(now, p, "")
+			o.breakers.forgetFailures(p, "")
 		}
 	}
 	p.group = c.groupRefs.Change(p.group, seen.Group)
@@ -183,7 +184,7 @@ func (o *observer) dropPod(now time.Time, id core.PodID) {
 	o.moves.noteLeaving(now, p)
 	o.pulls.bookUnseen(now, p)
 	p.group.Get().remove(p)
-	o.breakers.forgetFailures(now, p, "")
+	o.breakers.forgetFailures(p, "")
 	o.pulls.leave(now, p, (*node).abandoned)
 	if n := p.node.Get(); n != nil {
 		o.cluster.nodes.endAnnounced(now, n, p, "")
@@ -251,7 +252,7 @@ func (o *observer) trackPulls(now time.Time, g *group, p *pod) {
 			o.startUnseen(now, key, u, p)
 			o.pulls.endFor(now, key, u, p)
 			o.cluster.nodes.endAnnounced(now, n, p, u.image)
-			o.breakers.forgetFailures(now, p, u.image)
+			o.breakers.forgetFailures(p, u.image)
 			o.cluster.nodes.believe(now, n, u.image)
 			o.cluster.noteRun(now, g, u, n)
 		case needsPull(p, key, u):
@@ -287,6 +288,7 @@ func (o *observer) startUnseen(now time.Time, key pullKey, u *use, p *pod) {
 	} else {
 		p.notedStarts = append(p.notedStarts, u.image)
 	}
+	o.breakers.imageStarted(now, p.group.Get(), p, u.image)
 	reserved := o.pulls.endStart(now, p, u.image, quota.Pulled)
 	if o.cluster.replacing || key.account == nil {
 		return

@@ -12,9 +12,11 @@ import (
 type pendingPods struct {
 	cluster *cluster
 	growing bool
-	groups  []groupPods          // sorted by group id
-	bundles map[*Growth][]charge // cache of what the DaemonSets of their new nodes cost
-	shared  map[sharedPlaces]int // cache; see placesSharedWith
+	// bringNodes says that pods without a gate wait for more than one new node.
+	bringNodes bool
+	groups     []groupPods          // sorted by group id
+	bundles    map[*Growth][]charge // cache of what the DaemonSets of their new nodes cost
+	shared     map[sharedPlaces]int // cache; see placesSharedWith
 }
 
 // groupPods is a number of pods of a group.
@@ -34,11 +36,18 @@ func (p *pendingPods) count(c *cluster, now time.Time) {
 	}
 	p.bundles = map[*Growth][]charge{}
 	p.shared = map[sharedPlaces]int{}
+	nodes := 0.0
 	for _, g := range c.sortedGroups() {
-		if released, ungated := c.unbound(g, now); released+ungated > 0 {
+		released, ungated := c.unbound(g, now)
+		if released+ungated > 0 {
 			p.groups = append(p.groups, groupPods{g, released + ungated})
 		}
+		if c.addsNodes(g) {
+			lackRoom := released + ungated - g.inboundPods() - (g.Room.Pods - g.Room.Coming)
+			nodes += float64(max(lackRoom, 0)) / float64(g.podsPerNewNode())
+		}
 	}
+	p.bringNodes = nodes > 1
 }
 
 // add counts pods that a turn has released.

@@ -6,6 +6,7 @@ import (
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine/internal/placement"
 	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
+	"github.com/pullpace/pace/pacer/core/engine/internal/supply"
 )
 
 // placer chooses the nodes for pods that the constraints allow. A pod on a node that has its images needs no pull. For any
@@ -85,10 +86,11 @@ func (p *placer) place(c *candidate) (core.Units, bool) {
 	return p.constraints.releaseAnywhere(t, c)
 }
 
-// hasFirstNodes reports whether a candidate has to let other workloads get their first nodes before it gets more.
+// hasFirstNodes reports whether a candidate has to let other workloads get their first nodes before it gets more. A small
+// one need not, because the last new nodes of a window may all go to those.
 func (t *turn) hasFirstNodes(c *candidate) bool {
 	plan := &c.targets.plan
-	return t.firstNodesOnly && plan.NodesUsed >= min(plan.Nodes(), placement.FewestNodes)
+	return t.firstNodesOnly && !c.small && plan.NodesUsed >= min(plan.Nodes(), placement.FewestNodes)
 }
 
 // placeWithoutPull releases pods to nodes that have their images, while pulls fail.
@@ -105,7 +107,7 @@ func (p *placer) pull(c *candidate) (core.Units, bool) {
 		return 0, false
 	}
 	next := c.targets.chooseCold(c.targets.plan.KeepsZonesEven)
-	c.noColdNode = next == nil
+	c.noColdNode = next == nil || t.awaitsRoomierNode(c, next)
 	if c.noColdNode {
 		if !c.awaitsNodes() {
 			c.targets.plan.Pulls = 0
@@ -296,4 +298,10 @@ func (p *placer) unusedWarmNodes(g *group) []core.NodeID {
 		}
 	}
 	return out
+}
+
+// awaitsRoomierNode reports whether a scarce pull is better kept for a node that is coming. That node was requested for a whole share, and
+// would stand idle for a window if a node with a few places left got its pull.
+func (t *turn) awaitsRoomierNode(c *candidate, n *placement.Node) bool {
+	return c.expectsNodes() && 2*n.Room < min(c.targets.plan.Share, c.targets.plan.ToPlace) && t.gain(c) > supply.LongestForecast
 }

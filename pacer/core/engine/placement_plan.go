@@ -93,7 +93,7 @@ func (t *turn) followsImage(c *candidate) bool {
 	if !t.cluster.canPlace(g) || g.Whole {
 		return false
 	}
-	if len(c.seedImages) > 0 || (g.Waves.Size > 0 && !g.Follow.Nominate) { // a wave must know where its pods land
+	if len(c.seedImages) > 0 || (g.WaveSize() > 0 && !g.Follow.Nominate) { // a wave must know where its pods land
 		return false
 	}
 	if t.paysEverywhere(c) {

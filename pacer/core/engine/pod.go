@@ -100,6 +100,7 @@ func (p *pod) keepFailure(next failure) (changed bool) {
 		return true
 	}
 	last.failedAt = next.failedAt
+	next.since = last.since
 	if *last == next {
 		return false
 	}

@@ -247,7 +247,7 @@ func (t *pullTracker) end(now time.Time, running *pull, outcome quota.Outcome) {
 			a.learnFromSuccess(now, running)
 		}
 		for _, p := range running.pods {
-			t.breakers.forgetFailures(now, p, key.image)
+			t.breakers.forgetFailures(p, key.image)
 		}
 	}
 	running.unlink()

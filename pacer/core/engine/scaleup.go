@@ -38,6 +38,7 @@ func (t *turn) findGrowth() {
 		}
 		t.addDemand(c, -1)
 		c.scaleUp = t.growingPool(g.Pool)
+		c.small = t.isSmall(c)
 		// The DaemonSets of a node pull once, not for each pod; see nodeBill.
 		c.charges = slices.DeleteFunc(c.charges, func(charge charge) bool { return g.use(charge.ask.Image) == nil })
 		t.addDemand(c, 1)
@@ -126,7 +127,9 @@ func (t *turn) askForNodes() {
 		taking := sumByKind(append(t.unbound.pending.takingRoom(), t.heldPodsTakingRoom()...))
 		bill := newNodeBill()
 		bill.addHeldNodes(t)
-		for _, c := range markedFirst(t.releaseOrder()) {
+		line := t.releaseOrder()
+		t.requestFirstNodes(line, &bill)
+		for _, c := range markedFirst(line) {
 			if c.awaitsNodes() {
 				c.scaleUp.waiting = append(c.scaleUp.waiting, c)
 			}
@@ -156,35 +159,33 @@ func (t *turn) awaitsFirstProbe(c *candidate) bool {
 	return slices.ContainsFunc(c.accounts, unread) && t.cluster.whyUnguarded(c.group) == ""
 }
 
+// requestFirstNodes puts the first pod of a service without any on the bill before the pods of others. Each namespace gets that for one
+// service at a time, so that none takes more than its share.
+func (t *turn) requestFirstNodes(line []*candidate, bill *nodeBill) {
+	served := map[string]bool{}
+	for _, c := range line {
+		if c.awaitsFirstPod() && c.awaitsNodes() && !served[c.group.Namespace] && t.mayAskForNodes(c) {
+			served[c.group.Namespace] = true
+			t.coverPods(c, bill, 1)
+		}
+	}
+}
+
 // markedFirst sorts the candidates whose nodes were requested before the others. A newcomer that took over their quota would ask for
-// other nodes, and the DaemonSets of both would use it up.
+// other nodes, and the DaemonSets of both would use it up. A small one does so all the same, as it would otherwise wait for all of them.
 func markedFirst(line []*candidate) []*candidate {
 	return slices.SortedStableFunc(slices.Values(line), func(a, b *candidate) int {
-		return cmp.Or(cmp.Compare(b.group.goFirst, a.group.goFirst), cmp.Compare(min(b.group.marked, 1), min(a.group.marked, 1)))
+		return cmp.Or(cmp.Compare(b.group.goFirst, a.group.goFirst), trueFirst(a.group.marked > 0 || a.small, b.group.marked > 0 || b.small))
 	})
 }
 
 // requestNodes marks the pods of a candidate whose pulls the quota will cover, because idle nodes cost money.
 func (t *turn) requestNodes(c *candidate, bill *nodeBill) {
 	g := c.group
-	podsPerPull := 1
-	nodesAtOnce := 1
-	if c.targets != nil {
-		podsPerPull = max(c.targets.plan.Share, 1)
-		if c.targets.plan.ZoneSkew > 0 { // no zone can get ahead of the others, so each full one needs its node
-			nodesAtOnce = max(t.zonesLackingRoom(g), 1)
-		}
-	}
 	if c.pullsKept > 0 {
 		bill.addPods(t, c, 0, c.pullsKept)
 	}
-	for lackNodes := t.mayGo(c) - c.toPreempt; c.nodesFor < lackNodes; {
-		pods := min(nodesAtOnce*podsPerPull, lackNodes-c.nodesFor)
-		if !bill.addPods(t, c, pods, min(nodesAtOnce, pods)) {
-			break
-		}
-		c.nodesFor += pods
-	}
+	t.coverPods(c, bill, t.mayGo(c))
 	switch {
 	case c.nodesFor+c.placesKept == 0 && c.reason == "" && bill.short != nil:
 		c.hold(core.WaitingForBudget, bill.short.account.ID)
@@ -197,6 +198,26 @@ func (t *turn) requestNodes(c *candidate, bill *nodeBill) {
 	if c.placesKept > 0 { // they stay marked, or the autoscaler would count their places for other pods
 		c.nodesFor += c.placesKept
 		c.scaleUp.seen.Coming = true
+	}
+}
+
+// coverPods puts pods of a candidate on the bill while the quota covers them, until at least that many are. Pods that share a pull go
+// together.
+func (t *turn) coverPods(c *candidate, bill *nodeBill, enough int) {
+	podsPerPull := 1
+	nodesAtOnce := 1
+	if c.targets != nil {
+		podsPerPull = max(c.targets.plan.Share, 1)
+		if c.targets.plan.ZoneSkew > 0 { // no zone can get ahead of the others, so each full one needs its node
+			nodesAtOnce = max(t.zonesLackingRoom(c.group), 1)
+		}
+	}
+	for lackNodes := t.mayGo(c) - c.toPreempt; c.nodesFor < min(lackNodes, enough); {
+		pods := min(nodesAtOnce*podsPerPull, lackNodes-c.nodesFor)
+		if !bill.addPods(t, c, pods, min(nodesAtOnce, pods)) {
+			break
+		}
+		c.nodesFor += pods
 	}
 }
 
@@ -308,7 +329,7 @@ func (t *turn) keepMarks(pool *growingPool) (marked int, coveredAt time.Time) {
 		kept -= c.granted
 		marked += c.nodesFor
 	}
-	if marked >= kept || t.now.Sub(pool.record.CoveredAt) >= nodesAhead {
+	if marked >= kept || t.now.Sub(pool.record.CoveredAt) >= longestBoot {
 		return marked, t.now
 	}
 	for _, c := range pool.waiting {

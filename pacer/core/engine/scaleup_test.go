@@ -139,7 +139,7 @@ func TestMarksOutlastADipOfTheQuota(t *testing.T) {
 		if d := m.decide(); d.NodeRequests()["web"] != want {
 			t.Errorf("%v are marked, want %d", d.NodeRequests(), want)
 		}
-		m.advance(nodesAhead)
+		m.advance(longestBoot)
 		m.probe()
 	}
 }

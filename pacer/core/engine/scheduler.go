@@ -40,10 +40,13 @@ func (s *scheduler) schedule(ahead map[core.AccountID]core.Units) {
 		s.releaseUnheld(c)
 	}
 
-	// 4. Pods that a person put first get the next units.
+	// 4. Pods that a person put first get the next units, and then small services that would otherwise lose them.
 	line := t.releaseOrder()
 	for _, c := range line {
 		s.grantFirstInLine(c)
+	}
+	for _, c := range line {
+		t.releaseBeforeUngated(c)
 	}
 
 	// 5. No pod is held for ever. If many holds end together, the pods start one by one, at each refill of their account.
@@ -216,15 +219,31 @@ func (s *scheduler) allocate(class core.Class, line []*candidate) []*candidate {
 func (s *scheduler) serve(q *namespaceQueue) {
 	for len(q.line) > 0 {
 		c := q.line[0]
+		wentFirst := c.awaitsFirstPod()
 		units, ok := s.grant(c)
 		if !ok || s.turn.releasable(c) <= 0 {
 			q.line = q.line[1:]
+		} else if wentFirst {
+			moveToItsPlace(q.line)
 		}
 		if ok {
 			q.served += float64(units) / float64(max(c.group.Weight, 1))
 			return
 		}
 	}
+}
+
+// compareInNamespace orders the candidates of one class and namespace.
+func compareInNamespace(a, b *candidate) int {
+	return cmp.Or(trueFirst(a.awaitsFirstPod(), b.awaitsFirstPod()), compareRanks(a, b))
+}
+
+// moveToItsPlace sorts a line of which only the first candidate is out of order.
+func moveToItsPlace(line []*candidate) {
+	first := line[0]
+	place, _ := slices.BinarySearchFunc(line[1:], first, compareInNamespace)
+	copy(line, line[1:place+1])
+	line[place] = first
 }
 
 // queuesOf sorts the candidates of a class by namespace and rank, and returns a queue for each namespace.
@@ -237,7 +256,7 @@ func (s *scheduler) queuesOf(class core.Class, line []*candidate) []*namespaceQu
 		if a.group.Namespace != b.group.Namespace {
 			return strings.Compare(a.group.Namespace, b.group.Namespace)
 		}
-		return compareRanks(a, b)
+		return compareInNamespace(a, b)
 	})
 	var queues []*namespaceQueue
 	var namespaces []string
@@ -261,7 +280,8 @@ func (s *scheduler) grant(c *candidate) (core.Units, bool) {
 	t := s.turn
 	v := s.constraints.allow(Request{turn: t, candidate: c})
 	if v.Pods <= 0 {
-		if v.Reason == core.BreakerOpen && s.placer.placeWithoutPull(c) {
+		mayStartWarm := v.Reason == core.BreakerOpen || (v.Reason == core.ImageFailing && c.group.revision.unproven)
+		if mayStartWarm && s.placer.placeWithoutPull(c) {
 			return 0, true
 		}
 		c.hold(v.Reason, cmp.Or(v.Account, c.blockedOn))

@@ -230,7 +230,8 @@ func (s *snapshot) takeAccount(a *account, unbound accountEstimate) {
 func (s *snapshot) takeRevision(r *revision) {
 	breaker := new(r.breaker)
 	breaker.Turn(s.now, false)
-	if len(r.groups) == 0 && s.now.Sub(breaker.Since) >= rememberFor {
+	isForgotten := len(r.groups) == 0 && s.now.Sub(breaker.Since) >= rememberFor
+	if isOver := r.unproven && len(r.groups) > 0 && !r.rollsOut(); isForgotten || isOver {
 		breaker.Close(s.now)
 	}
 	if s.revisions == nil {

@@ -82,6 +82,7 @@ func (t *turn) addCandidate(g *group) *candidate {
 		charges:      t.snapshot.prices.appendCharges(c.charges[:0], g, &t.unbound.pending),
 		unboundPods:  released + ungated - g.inboundPods(),
 		stillHeld:    len(g.held.pods),
+		lacksPod:     g.lacksPod(),
 		accounts:     c.accounts[:0],
 		releases:     c.releases[:0],
 		costs:        c.costs[:0],

@@ -27,6 +27,8 @@ type State struct {
 	Evictions []EvictionRecord `json:"evictions,omitempty"`
 	// ScaleUps are [Decision.ScaleUps] of the last decision. With them, a change of leader lengthens no wait for a node.
 	ScaleUps []ScaleUp `json:"scaleUps,omitempty"`
+	// BootTimes are sorted by pool.
+	BootTimes []BootTime `json:"bootTimes,omitempty"`
 }
 
 // AccountState is what survives of one account.
@@ -60,6 +62,8 @@ type RevisionState struct {
 	Workload string        `json:"workload"`
 	Revision string        `json:"revision"`
 	Breaker  feedback.Kept `json:"breaker"`
+	// Unproven says that it is paused although its image is not proven bad.
+	Unproven bool `json:"unproven,omitempty"`
 }
 
 // Replace makes w everything that is known. Nothing is granted before a probe result that was sent after now plus its lag.
@@ -104,7 +108,7 @@ func (e *Engine) takeIn(now time.Time, events []Event) {
 func (e *Engine) Export() State {
 	var unbound estimate
 	unbound.update(e.cluster, e.now)
-	s := State{Evictions: e.cluster.evictions.Sorted(), ScaleUps: slices.Clone(e.cluster.scaleUps)}
+	s := State{Evictions: e.cluster.evictions.Sorted(), ScaleUps: slices.Clone(e.cluster.scaleUps), BootTimes: e.cluster.boots.sorted()}
 	for _, a := range e.cluster.accountList {
 		ledger := a.ledgerWith(unbound.accounts[a.index].units)
 		s.Accounts = append(s.Accounts, AccountState{
@@ -117,7 +121,7 @@ func (e *Engine) Export() State {
 		})
 	}
 	for _, r := range e.breakers.openRevisions {
-		s.Revisions = append(s.Revisions, RevisionState{Workload: r.workload, Revision: r.revision, Breaker: *r.breaker.Export()})
+		s.Revisions = append(s.Revisions, RevisionState{Workload: r.workload, Revision: r.revision, Breaker: *r.breaker.Export(), Unproven: r.unproven})
 	}
 	return s
 }
@@ -155,9 +159,13 @@ func (e *Engine) Restore(now time.Time, s State) {
 		}
 	}
 	e.cluster.restoreScaleUps(now, s.ScaleUps)
+	for _, boot := range s.BootTimes {
+		e.cluster.boots.note(boot)
+	}
 	for _, r := range s.Revisions {
 		known := e.cluster.revisionNamed(r.Workload, r.Revision)
 		known.breaker.Restore(now, r.Breaker)
+		known.unproven = r.Unproven
 		if !known.breaker.Closed() {
 			e.breakers.listOpen(known)
 		}
@@ -193,6 +201,7 @@ func (e *Engine) Fork(now time.Time, w World) *Engine {
 	for _, r := range e.breakers.openRevisions {
 		known := f.cluster.revisionNamed(r.workload, r.revision)
 		known.breaker = r.breaker
+		known.unproven = r.unproven
 		known.trial = r.trial
 		f.breakers.listOpen(known)
 	}

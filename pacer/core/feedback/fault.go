@@ -101,7 +101,8 @@ type Fault struct {
 	Cause, Remedy string
 }
 
-// HoldsRevision reports whether the image itself is shown to be at fault, so that more pods of it would fail too.
+// HoldsRevision reports whether the image itself is shown to be at fault, so that more pods of it would fail too. A rollout also
+// pauses without that proof; see [Rollout].
 func (f Fault) HoldsRevision() bool { return f.Pauses == pauseRevision }
 
 // AvoidsNode reports whether the node is to blame, so that pods prefer others.
@@ -160,7 +161,7 @@ var faults = map[Class]Fault{
 // verdicts lead from evidence to who is at fault. The first that matches counts. A text or a part that is empty is that of
 // the class, and so is all if none matches.
 //
-// A revision is held only where the evidence leaves no other explanation. The words "denied" and "not found" never
+// An image is proven bad only where the evidence leaves no other explanation. The words "denied" and "not found" never
 // suffice: a full cache, a cache that is throttled, a wrong login and a private image all say them. Nor do they pause an
 // account: a refusal costs nothing, and a cache that refuses new images still serves those that it has. Nor does
 // what a mirror answers: the account is the registry's, and nodes that reach the registry would wait for nothing.
@@ -217,7 +218,7 @@ var verdicts = []verdict{
 	{missing, 0, 0, Fault{Unclear, pauseNothing, "either the registry does not have the image, or it is a cache that currently cannot fetch it", tellImage}},
 	{denied, 0, 0, Fault{Unclear, pauseNothing, "either {login} is wrong, the image is private or does not exist, or a cache in front of the registry is failing", tellLogin}},
 
-	{[]Class{Unknown}, NodeServed | NewServed | Settled, OneNode | OthersFail | Runs | Cached, Fault{AtImage, pauseRevision, "this image fails on several nodes, while other new images can be pulled", "read the kubelet's error message, then rebuild and push the image"}},
+	{[]Class{Unknown}, NodeServed | NewServed | Settled, OneNode | OthersFail | Runs | Cached, Fault{AtImage, pauseNothing, "this image fails on several nodes, while other new images can be pulled", "read the kubelet's error message, then rebuild and push the image"}},
 }
 
 // KindAt returns the limit that a registry is known to mean by the words of a failure. "Rate exceeded" reads like a limit on

@@ -45,6 +45,9 @@ type Books struct {
 	Peers bool `json:"peers,omitempty"`
 }
 
+// Ungated returns [Books.Ungated].
+func (l *Ledger) Ungated() core.Units { return l.claims.sums.ungated }
+
 // Books returns the state of the ledger for people and for status.
 func (l *Ledger) Books(now time.Time, d Demand) Books {
 	b := Books{

@@ -94,6 +94,7 @@ func (e *Explainer) explain(ctx context.Context, obj client.Object) error {
 	case *corev1.Pod:
 		e.explainPod(obj)
 		e.addFailing([]corev1.Pod{*obj})
+		e.addPause(ctx, []corev1.Pod{*obj})
 		e.addDeletion(ctx, []corev1.Pod{*obj})
 	case *corev1.Node:
 		e.explainNode(obj)
@@ -174,10 +175,18 @@ func (e *Explainer) explainPods(ctx context.Context, owner client.Object) error 
 		return err
 	}
 	e.addFailing(pods)
+	e.addPause(ctx, pods)
 	e.Placement = placementText(pods)
 	e.explainGated(owner, slices.Clone(pods))
 	e.addDeletion(ctx, pods)
 	return nil
+}
+
+// addPause adds the newest pause that one of the pods reports.
+func (e *Explainer) addPause(ctx context.Context, pods []corev1.Pod) {
+	if pauses := cluster.ReadPauses(ctx, e.c, pods); len(pauses) > 0 {
+		e.Pause = &pauses[len(pauses)-1]
+	}
 }
 
 // addDeletion makes a held deletion the answer, if one of the pods is kept. Gated pods of the same workload only wait for that.
@@ -284,7 +293,7 @@ func (e *Explainer) addAccounts(ctx context.Context, obj client.Object) error {
 
 // addClues adds what else is known about held pods whose reason the controller has not recorded.
 func (e *Explainer) addClues(ctx context.Context, obj client.Object) error {
-	if e.Answer != AnswerHeld || e.Reason != "" || e.Workload == "" || e.HeldDeletion != nil {
+	if e.Answer != AnswerHeld || e.Reason != "" || e.Workload == "" || e.HeldDeletion != nil || e.Steps.Unanswered() {
 		return nil
 	}
 	pods, err := cluster.HeldPods(ctx, e.c, e.Namespace)
@@ -393,7 +402,12 @@ func (e *Explainer) explainRollout(ctx context.Context, u *unstructured.Unstruct
 	if e.Steps, err = cluster.StepsOf(ctx, e.c, a); err != nil {
 		return err
 	}
+	if a.Aborted {
+		e.Pause = nil
+	}
 	switch s := e.Steps; {
+	case s.Unanswered():
+		e.Answer, e.Message, e.Since = AnswerHeld, s.Gate.Unreachable(), s.Gate.Since
 	case s.Held():
 		e.Answer, e.Reason, e.Message = AnswerHeld, s.Gate.Reason, s.Gate.Message
 		e.Since, e.Expected = s.Gate.Since, s.Gate.Expected

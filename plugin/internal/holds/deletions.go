@@ -38,9 +38,12 @@ func describeDeletions(ctx context.Context, c client.Reader, namespace string, k
 	}
 	pullers, _ := cluster.FirstPullers(ctx, c, namespace) // without them, the marks still say why a pull fails
 	failures := map[types.UID]inspect.PullFailure{}
+	badImages := map[types.UID]bool{}
 	for i := range pullers {
 		if failing := inspect.Failing(&pullers[i]); len(failing) > 0 {
-			failures[metav1.GetControllerOf(&pullers[i]).UID] = failing[0]
+			kept := metav1.GetControllerOf(&pullers[i]).UID
+			failures[kept] = failing[0]
+			badImages[kept] = cluster.PauseOf(&pullers[i]).IsForBadImage()
 		}
 	}
 	byWorkload := map[WorkloadKey][]*corev1.Pod{}
@@ -51,6 +54,7 @@ func describeDeletions(ctx context.Context, c client.Reader, namespace string, k
 	var all []view.HeldDeletion
 	for pods := range maps.Values(byWorkload) {
 		d, pod := reasons.deletionOf(pods, failures)
+		d.BadImage = slices.ContainsFunc(pods, func(kept *corev1.Pod) bool { return badImages[kept.UID] })
 		if d.Failing > 0 && d.Drained == "" {
 			d.Rollback = cluster.RollbackFor(ctx, c, pod)
 		}

@@ -27,11 +27,22 @@ func FindDown(ctx context.Context, search cluster.DownSearch) ([]view.Down, erro
 	return search.Find(ctx)
 }
 
-// addDown adds the services that are down because of a pull. own is the namespace of a user who may not see all.
+// addDown adds the services that are down because of a pull, and the rollouts that are paused. own is the namespace of a user who may
+// not see all.
 func addDown(ctx context.Context, s *cli.Session, c client.Reader, own string, reasons holds.Reasons, model *view.Status) {
 	var err error
 	model.Down, err = allOrOwn(own, func(ctx context.Context, c client.Reader, namespace string) ([]view.Down, error) {
-		return FindDown(ctx, cluster.DownSearch{Client: c, Namespace: namespace, Now: s.Env.Now(), HoldOf: reasons.OfPod, Blocked: model.Blocked})
+		ctx, cancel := context.WithTimeout(ctx, searchWithin)
+		defer cancel()
+		pending, err := cluster.PendingPods(ctx, c, namespace)
+		if err != nil {
+			return nil, err
+		}
+		down, err := cluster.DownSearch{Client: c, Namespace: namespace, Now: s.Env.Now(), Pods: pending, HoldOf: reasons.OfPod, Blocked: model.Blocked}.Find(ctx)
+		if model.Controller.Alive(s.Env.Now()) || isHidden(model, "controller") { // otherwise nothing is paused
+			model.Paused = cluster.ReadPauses(ctx, c, pending)
+		}
+		return down, err
 	})(ctx, c)
 	if err != nil && !(apierrors.IsForbidden(err) && isHidden(model, "held pods")) {
 		model.Unknown = append(model.Unknown, fmt.Sprintf("stopped services: %v", s.ExplainError(err)))

@@ -13,11 +13,13 @@ import (
 	"github.com/pullpace/pace/internal/kube/estimate"
 	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/doctor"
 	"github.com/pullpace/pace/plugin/internal/cli"
 	"github.com/pullpace/pace/plugin/internal/copies"
+	"github.com/pullpace/pace/plugin/internal/holds"
 	"github.com/pullpace/pace/plugin/internal/inventory"
 	"github.com/pullpace/pace/plugin/setup"
 	"github.com/pullpace/pace/plugin/view"
@@ -28,7 +30,7 @@ type NodeFlags struct {
 	Nodes   int
 	Label   string
 	Upgrade bool // the new nodes replace those of the pool
-	Guard   bool // also find the workloads that Pace would not guard on them
+	Guard   bool // answer as the guard of scale-ups would, and find the workloads that it would not guard
 	Steps   bool // also find when each part of an upgrade may begin, which takes longer than all the rest
 }
 
@@ -96,6 +98,9 @@ func Nodes(ctx context.Context, s *cli.Session, c *cluster.Cluster, name string,
 	if flags.Upgrade && len(in.Budgets) == 0 {
 		cost.Unknown = append(cost.Unknown, assumeBudgets(s, &in)...)
 	}
+	if flags.Guard {
+		in.Boot = v1alpha1.BootTimeOf(in.Budgets, name)
+	}
 	q := estimate.QuoteNodes(in)
 	cost.Verdict, cost.Reason, cost.Binds, cost.Finish = q.Verdict, q.Reason, string(q.Binds), cluster.Window(&q.Finish)
 	cost.MovingPods = int32(q.Moving)
@@ -109,6 +114,7 @@ func Nodes(ctx context.Context, s *cli.Session, c *cluster.Cluster, name string,
 	}
 	if flags.Guard {
 		cost.Guard = guardOfPool(ctx, s, objects, pool)
+		holdWithGuard(&cost, in)
 	}
 	if flags.Upgrade {
 		cost.Simulated = Upgrade{Pool: pool.Nodes, Count: flags.Nodes}.Simulate(within, s, objects) // takes the time that is left
@@ -125,6 +131,19 @@ func Nodes(ctx context.Context, s *cli.Session, c *cluster.Cluster, name string,
 		cost.Now = nil
 	}
 	return cost, nil
+}
+
+// holdWithGuard allows no further node while the controller withholds nodes of the pool from gated pods. Those pods are in no quote,
+// and are first in line for the quota.
+func holdWithGuard(cost *view.NodeCost, in estimate.ToQuoteNodes) {
+	for _, scaleUp := range holds.ScaleUpsOf(in.Budgets) {
+		if in.Turning && scaleUp.Name == cost.NodePool && scaleUp.Waiting > scaleUp.Marked {
+			cost.Verdict, cost.Reason = v1alpha1.QuoteHold, string(core.WaitingForBudget)
+			cost.Binds, cost.Now = scaleUp.Account, new(int32(0))
+			cost.ScaleUp = &scaleUp
+			return
+		}
+	}
 }
 
 // assumeBudgets gives a cluster without PullBudgets those that `install` would propose, so that its pulls are counted.

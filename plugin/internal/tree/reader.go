@@ -15,6 +15,7 @@ import (
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
@@ -29,14 +30,16 @@ import (
 
 // Reader reads the tree of one workload or node pool, again and again.
 type Reader struct {
-	s       *cli.Session
-	c       *cluster.Cluster
-	target  cluster.Target
-	Started time.Time
-	builder *builder
-	nodes   cache.Store // nil if they are not watched
-	unknown []string
-	lost    lostImages
+	s         *cli.Session
+	c         *cluster.Cluster
+	target    cluster.Target
+	Started   time.Time
+	builder   *builder
+	nodes     cache.Store // nil if they are not watched
+	unknown   []string
+	lost      lostImages
+	terms     *view.Terms
+	rollbacks map[string]string // by the revision that is paused
 
 	// refresh sets these.
 	now            time.Time
@@ -47,7 +50,7 @@ type Reader struct {
 }
 
 func NewReader(s *cli.Session, c *cluster.Cluster, target cluster.Target) *Reader {
-	return &Reader{s: s, c: c, target: target, Started: s.Env.Now(), builder: newBuilder()}
+	return &Reader{s: s, c: c, target: target, Started: s.Env.Now(), builder: newBuilder(), rollbacks: map[string]string{}}
 }
 
 // WatchNodes watches all nodes until ctx ends. A user who may not list them still sees the nodes of the pods.
@@ -119,17 +122,55 @@ func (r *Reader) newTree(pods []*corev1.Pod, isOurs func(view.ScaleUp) bool) vie
 }
 
 // ofWorkload returns the tree of the pods of the newest revision, without its state.
-func (r *Reader) ofWorkload(template *corev1.PodSpec, pods []*corev1.Pod, wanted int) view.Tree {
+func (r *Reader) ofWorkload(ctx context.Context, template *corev1.PodSpec, pods []*corev1.Pod, wanted int) view.Tree {
 	t := r.newTree(pods, func(s view.ScaleUp) bool { return s.Namespace == r.c.Namespace && s.Workload == r.target.String() })
 	t.Namespace = r.c.Namespace
 	t.Wanted = wanted
 	t.Accounts = r.accountsOfTemplate(template)
 	t.Branches = r.builder.Workload(template, r.withReasons(pods), max(wanted-len(pods), 0))
+	t.Terms = r.terms
+	t.AllNodes = r.nodes != nil
+	for _, c := range slices.Concat(template.Containers, template.InitContainers) {
+		t.Images = view.AppendNew(t.Images, c.Image)
+	}
+	for _, pod := range pods {
+		if failing := inspect.Failing(pod); len(failing) > 0 {
+			t.Kubelet = cmp.Or(t.Kubelet, failing[0].Message)
+			t.Pause = cmp.Or(t.Pause, r.pauseOf(ctx, pod))
+		}
+	}
 	return t
 }
 
-// addKept adds the old pods whose deletion is held, and the nodes that have pulled ahead. pods may include those of other workloads with the same labels.
-func (r *Reader) addKept(ctx context.Context, t *view.Tree, pods []corev1.Pod) {
+// pauseOf returns the pause that a pod reports, or nil.
+func (r *Reader) pauseOf(ctx context.Context, pod *corev1.Pod) *view.Pause {
+	pause := cluster.PauseOf(pod)
+	if pause == nil || r.controllerDown {
+		return nil
+	}
+	revision := workload.RevisionOf(pod)
+	if _, known := r.rollbacks[revision]; !known {
+		r.rollbacks[revision] = cluster.RollbackFrom(ctx, r.c.Client, pod)
+	}
+	pause.Rollback = r.rollbacks[revision]
+	return pause
+}
+
+// addOld adds the old pods, which of them are kept, and the nodes that have pulled ahead. pods may include the new ones, and those of
+// other workloads with the same labels.
+func (r *Reader) addOld(ctx context.Context, t *view.Tree, pods []corev1.Pod, isNew func(*corev1.Pod) bool) {
+	for i := range pods {
+		pod := &pods[i]
+		if cluster.OwnerOf(pod) != r.target.String() || isNew(pod) || gate.Kept(pod) || inspect.Finished(pod) {
+			continue
+		}
+		old := view.TreePod{Namespace: pod.Namespace, Name: pod.Name, State: view.TreeOld, Reason: pod.Spec.NodeName, Created: pod.CreationTimestamp.Time}
+		if pod.DeletionTimestamp != nil {
+			old.State = view.TreeStopping
+		}
+		t.Old = append(t.Old, old)
+	}
+	slices.SortFunc(t.Old, func(a, b view.TreePod) int { return cmp.Compare(a.Name, b.Name) })
 	t.PulledNodes = holds.PulledNodesOf(r.target, pods)
 	kept := view.Where(pods, func(p corev1.Pod) bool { return gate.Kept(&p) && cluster.OwnerOf(&p) == r.target.String() })
 	if t.HeldDeletion = holds.DeletionOfOne(ctx, r.c.Client, kept, r.reasons); t.HeldDeletion != nil {
@@ -141,14 +182,16 @@ func (r *Reader) addKept(ctx context.Context, t *view.Tree, pods []corev1.Pod) {
 // OfRollout returns the tree of a Deployment or an Argo Rollout.
 func (r *Reader) OfRollout(ctx context.Context, world progress.World) view.Tree {
 	template := &world.Deployment.Spec.Template.Spec
-	t := r.ofWorkload(template, world.NewPods(), int(cluster.Replicas(world.Deployment)))
-	r.addKept(ctx, &t, world.Pods)
+	t := r.ofWorkload(ctx, template, world.NewPods(), int(cluster.Replicas(world.Deployment)))
+	r.addOld(ctx, &t, world.Pods, world.IsNew())
+	world.Pause = t.Pause
 	world.HeldDeletion = t.HeldDeletion
 	world.Accounts = t.Accounts
 	world.HoldOf = r.reasons.OfPod
 	rollout := world.State(r.now)
 	rollout.Started = r.Started
 	rollout.PulledNodes = t.PulledNodes
+	rollout.Runs = t.Images
 	t.Rollout = &rollout
 	t.State = rollout.State
 	return t
@@ -167,27 +210,29 @@ func (r *Reader) WatchPodsOf(ctx context.Context, object client.Object) (cache.S
 	return pods, nil
 }
 
-// OfInPlace returns the tree of a StatefulSet or a DaemonSet.
-func (r *Reader) OfInPlace(ctx context.Context, object client.Object, pods cache.Store) view.Tree {
+// OfInPlace returns the tree of a StatefulSet or a DaemonSet. pods has at least its own.
+func (r *Reader) OfInPlace(ctx context.Context, object client.Object, pods []*corev1.Pod) view.Tree {
 	set, isSet := workload.As[workload.Set](object)
 	counts := workload.CountsOf(object)
-	newPods := view.Where(informer.Items[corev1.Pod](pods), func(pod *corev1.Pod) bool {
-		return metav1.IsControlledBy(pod, object) && pod.DeletionTimestamp == nil && isSet && set.IsUpdated(pod)
-	})
-	t := r.ofWorkload(workload.PodsIn(object), newPods, int(counts.Wanted))
-	r.addKept(ctx, &t, view.Each(informer.Items[corev1.Pod](pods), func(pod *corev1.Pod) corev1.Pod { return *pod }))
-	t.State = stateOfBranches(t.Branches)
-	if t.HeldDeletion != nil {
-		t.State = StateOfHeldDeletion(object)
-	}
-	if counts.Observed && counts.Updated >= counts.Wanted && counts.Ready >= counts.Wanted {
+	isNew := func(pod *corev1.Pod) bool { return metav1.IsControlledBy(pod, object) && isSet && set.IsUpdated(pod) }
+	newPods := view.Where(pods, func(pod *corev1.Pod) bool { return isNew(pod) && pod.DeletionTimestamp == nil })
+	t := r.ofWorkload(ctx, workload.PodsIn(object), newPods, int(counts.Wanted))
+	r.addOld(ctx, &t, view.Each(pods, func(pod *corev1.Pod) corev1.Pod { return *pod }), isNew)
+	switch {
+	case counts.Observed && counts.Updated >= counts.Wanted && min(counts.Ready, counts.Available) >= counts.Wanted:
 		t.State = view.Done
+	case t.HeldDeletion != nil:
+		t.State = stateOfHeldDeletion(object)
+	case t.Pause != nil:
+		t.State = view.PausedState
+	default:
+		t.State = stateOfBranches(t.Branches)
 	}
 	return t
 }
 
-// StateOfHeldDeletion returns the state of a StatefulSet or a DaemonSet whose old pods Pace keeps.
-func StateOfHeldDeletion(workload client.Object) string {
+// stateOfHeldDeletion returns the state of a StatefulSet or a DaemonSet whose old pods Pace keeps.
+func stateOfHeldDeletion(workload client.Object) string {
 	if cluster.PausedBy(workload) != "" {
 		return view.PausedState
 	}

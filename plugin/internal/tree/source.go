@@ -70,7 +70,7 @@ func (r *Reader) openInPlace(ctx context.Context) (Source, error) {
 		if err != nil {
 			return view.Tree{}, err
 		}
-		return r.OfInPlace(ctx, workload, pods), nil
+		return r.OfInPlace(ctx, workload, informer.Items[corev1.Pod](pods)), nil
 	}, r.WatchNodes(ctx)
 }
 

@@ -13,9 +13,11 @@ import (
 
 	"golang.org/x/sync/errgroup"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/plugin"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/e2e/suite"
 )
@@ -48,7 +50,7 @@ func (b badImage) name(a argoStage) string { return a.Host.Name() + "/web:" + b.
 // who asks must see the kubelet's own message.
 func (b badImage) abortedByAnalysis(ctx context.Context, a argoStage, r *suite.Report) error {
 	message, err := b.rollOut(ctx, a, r, a.creates(options{steps: gated, health: true}, 1),
-		a.says(1, []string{"state=failed", notFound}, "rollout", rolloutArg, "--allow-missing", "--image", "c0="+b.name(a)))
+		a.givesUpOn(b.name(a)))
 	if err != nil {
 		return err
 	}
@@ -74,6 +76,53 @@ func (b badImage) abortedByAnalysis(ctx context.Context, a argoStage, r *suite.R
 		return fmt.Errorf("want one measurement to abort by the kubelet's words %q: %+v", message, all)
 	}
 	return a.checkFailureTold(ctx, message)
+}
+
+// givesUpOn follows the rollout of a bad image. The command ends as soon as it sees the proof, or else the abort that follows from it.
+func (a argoStage) givesUpOn(image string) action {
+	return func(ctx context.Context) error {
+		out := a.Kubectl(ctx, "pace", "rollout", rolloutArg, "-n", a.Name, "--allow-missing", "--image", "c0="+image)
+		if out.Code == plugin.ExitPaused {
+			return out.Tells(plugin.ExitPaused, "state=paused", "reason=ImageFailing", notFound)
+		}
+		return out.Tells(plugin.ExitError, "state=failed", notFound)
+	}
+}
+
+// abortedWithoutProof rolls out a missing tag while the registry serves nothing else, so the image is never proven bad. The health analysis
+// must abort once all new pods have failed for pauseOn.window.
+func abortedWithoutProof(ctx context.Context, a argoStage, r *suite.Report) error {
+	b := mistyped()
+	if err := inOrder(ctx, a.creates(options{steps: gated, health: true}, 1), a.updates(b.name(a))); err != nil {
+		return err
+	}
+	began := time.Now()
+	err := inOrder(ctx,
+		a.reads(0, []string{notFound}, "explain", rolloutArg),
+		a.reads(3, []string{"abort or undo the Argo Rollout"}, "doctor", rolloutArg))
+	if err := errors.Join(err, a.await(ctx, "the rollout to be aborted", func(s state) bool { return s.aborted })); err != nil {
+		return err
+	}
+	s, err := a.readState(ctx)
+	if err != nil {
+		return err
+	}
+	took := s.abortedAt.Sub(began)
+	r.Note("aborted_after", took.Round(time.Second))
+	if took < failingWindow-time.Second { // Argo stores whole seconds
+		return fmt.Errorf("aborted after %s, before the pods had failed for %s", took, failingWindow)
+	}
+	if n, err := a.countReady(ctx, s.stable); err != nil || n != stage.Nodes {
+		return errors.Join(err, fmt.Errorf("%d pods of the stable revision serve, want %d", n, stage.Nodes))
+	}
+	return nil
+}
+
+// failingWindow is the pauseOn.window of the policy that givingUpSoon returns.
+const failingWindow = 45 * time.Second
+
+func givingUpSoon() *v1alpha1.PacePolicySpec {
+	return &v1alpha1.PacePolicySpec{Mode: v1alpha1.Enforce, PauseOn: &v1alpha1.PauseOn{Window: &metav1.Duration{Duration: failingWindow}}}
 }
 
 // aborting returns a policy that aborts rollouts of bad images.

@@ -28,6 +28,7 @@ func Plans() []stage.Plan {
 			shared.newCase("blue-green", stage.Options{}, blueGreen),
 			shared.newCase("bad-image", stage.Options{}, mistyped().abortedByAnalysis),
 			shared.newCase("bad-image-by-policy", stage.Options{Policy: aborting()}, mistyped().abortedByPolicy),
+			shared.newCase("missing-tag", stage.Options{Policy: givingUpSoon()}, abortedWithoutProof),
 			shared.newCase("other-platform", stage.Options{}, otherPlatform().abortedByAnalysis),
 			shared.newCase("other-platform-by-policy", stage.Options{Policy: aborting()}, otherPlatform().abortedByPolicy).Nightly(),
 			shared.newCase("neighbour", stage.Options{}, neighbour),

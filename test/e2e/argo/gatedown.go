@@ -32,9 +32,13 @@ func gateDown(ctx context.Context, a argoStage, r *suite.Report) error {
 	if err != nil {
 		return err
 	}
-	a.cutOff(a.Name)
-	defer a.reconnect(a.Name)
-	for until := time.Now().Add(downFor); time.Now().Before(until) || a.unanswered(a.Name) <= argoSurvives; {
+	held, err := a.readState(ctx)
+	if err != nil {
+		return err
+	}
+	a.cutOff(held.uid)
+	defer a.reconnect(held.uid)
+	for until := time.Now().Add(downFor); time.Now().Before(until) || a.unanswered(held.uid) <= argoSurvives; {
 		s, err := a.readState(ctx)
 		if err != nil {
 			return err
@@ -46,7 +50,10 @@ func gateDown(ctx context.Context, a argoStage, r *suite.Report) error {
 			return err
 		}
 	}
-	r.Note("refused", a.reconnect(a.Name))
+	if err := a.reads(0, []string{"cannot reach Pace's gate"}, "explain", rolloutArg)(ctx); err != nil {
+		return err
+	}
+	r.Note("refused", a.reconnect(held.uid))
 	// The step must wait on, now by answers of the gate, and never look unhealthy.
 	if err := a.awaitAnswerAfter(ctx, lastOf(before).finishedAt.Add(downFor), `"hold"`, `"Paused"`); err != nil {
 		return err

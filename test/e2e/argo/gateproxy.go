@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/yaml"
 
 	"github.com/pullpace/pace/internal/kube/workload"
@@ -50,46 +51,46 @@ type gateProxy struct {
 	// replica is the index of the replica that is asked. Like a connection of Argo it stays the
 	// same as long as that replica leads.
 	replica int
-	// cut holds the namespaces that get no answer, and how often each has asked.
-	cut map[string]int
+	// cut holds the Rollouts that get no answer, and how often each has asked.
+	cut map[types.UID]int
 }
 
-func newGateProxy() *gateProxy { return &gateProxy{cut: map[string]int{}} }
+func newGateProxy() *gateProxy { return &gateProxy{cut: map[types.UID]int{}} }
 
-// cutOff leaves all questions of a namespace unanswered until reconnect.
-func (f *gateProxy) cutOff(namespace string) {
+// cutOff leaves all questions of a Rollout unanswered until reconnect.
+func (f *gateProxy) cutOff(rollout types.UID) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.cut[namespace] = 0
+	f.cut[rollout] = 0
 }
 
-// reconnect answers the namespace again. It returns how many questions had no answer.
-func (f *gateProxy) reconnect(namespace string) int {
+// reconnect answers the Rollout again. It returns how many questions had no answer.
+func (f *gateProxy) reconnect(rollout types.UID) int {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	refused := f.cut[namespace]
-	delete(f.cut, namespace)
+	refused := f.cut[rollout]
+	delete(f.cut, rollout)
 	return refused
 }
 
-// unanswered returns how many questions of a namespace had no answer so far.
-func (f *gateProxy) unanswered(namespace string) int {
+// unanswered returns how many questions of a Rollout had no answer so far.
+func (f *gateProxy) unanswered(rollout types.UID) int {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return f.cut[namespace]
+	return f.cut[rollout]
 }
 
 // leavesUnanswered reports whether a question gets no answer, and counts it.
 func (f *gateProxy) leavesUnanswered(question []byte) bool {
-	var ask struct{ Namespace string }
+	var ask struct{ UID types.UID }
 	if json.Unmarshal(question, &ask) != nil {
 		return false
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	_, down := f.cut[ask.Namespace]
+	_, down := f.cut[ask.UID]
 	if down {
-		f.cut[ask.Namespace]++
+		f.cut[ask.UID]++
 	}
 	return down
 }

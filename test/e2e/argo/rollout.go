@@ -26,19 +26,22 @@ const (
 	rolloutArg  = "rollout/" + rolloutName
 )
 
+// uidArg is the only argument that the templates need.
+const uidArg = `{name: uid, valueFrom: {fieldRef: {fieldPath: metadata.uid}}}`
+
 // gateStep is the step that asks Pace.
-const gateStep = `{analysis: {templates: [{templateName: pull-budget, clusterScope: true}], args: [
+const gateStep = `{analysis: {templates: [{templateName: pull-budget, clusterScope: true}], args: [` + uidArg + `]}}`
+
+// fullGateStep has the optional arguments too.
+const fullGateStep = `{analysis: {templates: [{templateName: pull-budget, clusterScope: true}], args: [` + uidArg + `,
   {name: namespace, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}, {name: rollout, valueFrom: {fieldRef: {fieldPath: metadata.name}}},
-  {name: uid, valueFrom: {fieldRef: {fieldPath: metadata.uid}}}, {name: hash, valueFrom: {podTemplateHashValue: Latest}},
-  {name: step, valueFrom: {fieldRef: {fieldPath: status.currentStepIndex}}}]}}`
+  {name: hash, valueFrom: {podTemplateHashValue: Latest}}, {name: step, valueFrom: {fieldRef: {fieldPath: status.currentStepIndex}}}]}}`
 
 // healthAnalysis runs beside all steps.
-const healthAnalysis = `{templates: [{templateName: pull-health, clusterScope: true}], args: [
-  {name: namespace, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}, {name: rollout, valueFrom: {fieldRef: {fieldPath: metadata.name}}},
-  {name: uid, valueFrom: {fieldRef: {fieldPath: metadata.uid}}}, {name: hash, valueFrom: {podTemplateHashValue: Latest}}]}`
+const healthAnalysis = `{templates: [{templateName: pull-health, clusterScope: true}], args: [` + uidArg + `]}`
 
 const (
-	gated    = "[" + gateStep + ", {setWeight: 10}, " + gateStep + ", {setWeight: 50}, " + gateStep + "]"
+	gated    = "[" + gateStep + ", {setWeight: 10}, " + fullGateStep + ", {setWeight: 50}, " + gateStep + "]"
 	notGated = "[{setWeight: 10}, {setWeight: 50}]"
 )
 
@@ -131,6 +134,7 @@ func (a argoStage) patch(ctx context.Context, fields map[string]any, subresource
 
 // state is the status of a Rollout.
 type state struct {
+	uid            types.UID
 	phase, message string
 	step           int64
 	// hash is the newest revision. stable is the one that serves. active is the revision of the
@@ -153,7 +157,7 @@ func (a argoStage) readState(ctx context.Context) (state, error) {
 	if err := a.Client.Get(ctx, client.ObjectKey{Namespace: a.Name, Name: rolloutName}, u); err != nil {
 		return state{}, fmt.Errorf("reading the rollout: %w", err)
 	}
-	var s state
+	s := state{uid: u.GetUID()}
 	s.phase, _, _ = unstructured.NestedString(u.Object, "status", "phase")
 	s.message, _, _ = unstructured.NestedString(u.Object, "status", "message")
 	s.step, _, _ = unstructured.NestedInt64(u.Object, "status", "currentStepIndex")

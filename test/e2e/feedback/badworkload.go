@@ -80,8 +80,8 @@ func checkMorePodsWait(ctx context.Context, s *scene, app string, want feedback.
 const spareSecretName = "spare"
 
 // revokedSecret rolls out two workloads that log in to one account with different passwords, and
-// revokes one. The other must not be affected. The images of the first are fine, so Pace holds none
-// of its pods, and names the login. They must go on when the Secret has a valid password.
+// revokes one. The other must not be affected. The images of the first are fine, so Pace
+// names the login. They must go on when the Secret has a valid password.
 func revokedSecret(ctx context.Context, s *scene, r *suite.Report) error {
 	const own, next = "a password of its own", "the next password"
 	s.Tokens.SetPasswords(s.Name, stage.Password, own)
@@ -125,5 +125,5 @@ func revokedSecret(ctx context.Context, s *scene, r *suite.Report) error {
 	if err := s.PullSecret(ctx, s.Name, spareSecretName, s.Host.Name(), s.Name, next); err != nil {
 		return err
 	}
-	return errors.Join(s.Await(ctx, "revoked"), checkUntouched(s.witness, good), checkNeverHeldFor(s.witness, []string{"revoked"}, core.ImageFailing))
+	return errors.Join(s.Await(ctx, "revoked"), checkUntouched(s.witness, good))
 }

@@ -27,8 +27,8 @@ func cacheThrottled(ctx context.Context, s *scene, r *suite.Report) error {
 	return refuseNewImages(ctx, s, r, registry.NotFoundDenial(), 2, []string{"images from " + s.Host.Name(), "cache"})
 }
 
-// refuseNewImages rolls out four workloads, and refuses the images of some. Pace must hold nobody
-// for that, and must say who is at fault. When the images are served again, all go on.
+// refuseNewImages rolls out four workloads, and refuses the images of some. Pace must hold no other
+// workload for that, and must say who is at fault. When the images are served again, all go on.
 func refuseNewImages(ctx context.Context, s *scene, r *suite.Report, d registry.Denial, refused int, says []string) error {
 	if err := s.Pause(ctx); err != nil { // until the images are refused
 		return err
@@ -60,5 +60,5 @@ func refuseNewImages(ctx context.Context, s *scene, r *suite.Report, d registry.
 	err = s.Says(ctx, 0, says, "pace", "explain", "deploy/"+names[0], "-n", s.Name)
 	r.Note("says", fmt.Sprintf("%q", says))
 	lift()
-	return errors.Join(err, s.Await(ctx, names...), checkNeverHeldFor(s.witness, names, core.ImageFailing, core.BreakerOpen), checkUntouched(s.witness, names[refused:]))
+	return errors.Join(err, s.Await(ctx, names...), checkNeverHeldFor(s.witness, names, core.BreakerOpen), checkUntouched(s.witness, names[refused:]))
 }

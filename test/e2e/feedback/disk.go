@@ -29,10 +29,11 @@ const (
 // several platforms. On a busy node a retry can come before the collector, and is free. No pod status shows that, so Pace
 // must count every try, and never less than the registry.
 func diskFull(ctx context.Context, s *scene, r *suite.Report) error {
-	node, err := nodeWithoutController(ctx, s)
+	nodes, err := nodesWithoutController(ctx, s)
 	if err != nil {
 		return err
 	}
+	node := nodes[0]
 	for app, platforms := range map[string][]string{"plain": nil, "index": {"linux/" + runtime.GOARCH}} {
 		if err := node.SetImageRoom(ctx, roomForManifests); err != nil {
 			return err

@@ -135,28 +135,31 @@ func slowDown(s *scene, repos []string) (speedUp func()) {
 	}
 }
 
-// nodeWithoutController returns a node without a replica of the controller. On another node Pace's
-// readings would fail too.
-func nodeWithoutController(ctx context.Context, s *scene) (*cluster.Node, error) {
+// nodesWithoutController returns the nodes without a replica of the controller. On other nodes Pace's readings would fail too.
+func nodesWithoutController(ctx context.Context, s *scene) (nodes []*cluster.Node, err error) {
 	var own corev1.PodList
 	if err := s.Client.List(ctx, &own, client.InNamespace(v1alpha1.Namespace)); err != nil {
 		return nil, err
 	}
 	for _, node := range s.Cluster.Nodes() {
 		if !slices.ContainsFunc(own.Items, func(p corev1.Pod) bool { return p.Spec.NodeName == node.Name() && strings.HasPrefix(p.Name, "pacer-") }) {
-			return node, nil
+			nodes = append(nodes, node)
 		}
 	}
-	return nil, errors.New("a replica of the controller is on every node")
+	if len(nodes) == 0 {
+		return nil, errors.New("a replica of the controller is on every node")
+	}
+	return nodes, nil
 }
 
 // dnsOfOneNode breaks the registry's name for one of four nodes. Its pulls fail, but the account
 // must not pause, and the pods of other nodes must go on.
 func dnsOfOneNode(ctx context.Context, s *scene, r *suite.Report) error {
-	node, err := nodeWithoutController(ctx, s)
+	nodes, err := nodesWithoutController(ctx, s)
 	if err != nil {
 		return err
 	}
+	node := nodes[0]
 	node.SetNameBroken(s.Host.Name(), true)
 	defer node.SetNameBroken(s.Host.Name(), false)
 	names, err := s.Fleet(ctx, 6)

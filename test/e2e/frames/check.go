@@ -77,6 +77,9 @@ var (
 	podCount   = regexp.MustCompile(`(\d+) (held|ready|throttled|pulling|starting|pending|failing)`)
 )
 
+// oldPodsBranch ends a tree. A history has only the new pods.
+const oldPodsBranch = "└─ old pods"
+
 func parse(text string) (drawing, error) {
 	d := drawing{total: map[string]int{}, nodes: map[string]drawnNode{}, leaves: map[string]pod{}}
 	lines := strings.Split(strings.TrimSuffix(text, "\n"), "\n")
@@ -87,6 +90,9 @@ func parse(text string) (drawing, error) {
 	d.ready, _ = strconv.Atoi(heading[1])
 	node := ""
 	for _, line := range lines {
+		if strings.HasPrefix(line, oldPodsBranch) {
+			break
+		}
 		if branch := branchLine.FindStringSubmatch(line); branch != nil {
 			node = d.addBranch(branch[1], branch[2], branch[3])
 		} else if leaf := leafLine.FindStringSubmatch(line); leaf != nil && !isShortened(node) && !isShortened(leaf[0]) {

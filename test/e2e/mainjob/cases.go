@@ -48,6 +48,8 @@ func commandCases() []stage.Case {
 		stage.NewCase("heads-cost", headsCharged, headsCost),
 		stage.NewCase("downgraded", stage.Options{Login: true, NoBudget: true}, downgraded),
 		stage.NewCase("tree", wavesOfOne(), treeOfARollout),
+		stage.NewCase("as-typed", stage.Options{Window: anHour}, followedAsTyped),
+		stage.NewCase("own-waves", stage.Options{Limit: 100, Window: anHour}, ownWaves),
 		stage.NewCase("bad-input", spent(), badInput),
 		stage.NewCase("missing-image", stage.Options{}, missingImage),
 		stage.NewCase("lost-image", stage.Options{NoBudget: true}, lostImage).Within(4 * time.Minute),

@@ -72,7 +72,7 @@ func mistakes(s *stage.Stage, unpaced string) []mistake {
 		{"unknown kind", rollout("gizmo/app", "--restart"), 2, "unknown kind"},
 		{"kind that is not driven", rollout("job/app", "--restart"), 1, "Deployments and Argo Rollouts are paced"},
 		{"no target", []string{"pace", "rollout", "--restart"}, 2, "argument is missing"},
-		{"nothing to do", rollout("deploy/app"), 2, "--image, --restart and --follow"},
+		{"two things to do", rollout("deploy/app", "--restart", "--follow"), 2, "--image, --restart and --follow"},
 		{"missing workload", rollout("deploy/none", "--restart"), 1, "deploy/none is not in namespace"},
 		{"missing container", rollout("deploy/app", "--image", "none="+s.Image("new")), 1, "no such container"},
 		{"bad image reference", image("UPPER/case:::1"), 1, "is not an image reference"},

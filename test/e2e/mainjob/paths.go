@@ -22,7 +22,7 @@ import (
 	"github.com/pullpace/pace/test/registry"
 )
 
-// The README offers three paths, each with a page. The test registry answers for the hosts that those pages name.
+// The README links to three guides that a reader can follow step by step. The test registry answers for the hosts that those pages name.
 const (
 	doctorPage    = "docs/doctor.md"
 	pullFirstPage = "docs/pull-first.md"

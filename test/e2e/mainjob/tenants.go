@@ -271,7 +271,7 @@ func checkLeftToArgoCD(ctx context.Context, a account) error {
 		return fmt.Errorf("giving the Deployment an owner: %s", out)
 	}
 	return errors.Join(
-		a.says(ctx, 1, []string{"belongs to Argo CD", "rollout --kubeconfig=", " deploy/app -n " + a.Name + " --follow"}, "pace", "rollout", "deploy/app", "--restart", "--max-wait", "2h"),
+		a.says(ctx, 1, []string{"belongs to Argo CD", "rollout --kubeconfig=", " deploy/app -n " + a.Name}, "pace", "rollout", "deploy/app", "--restart", "--max-wait", "2h"),
 		a.says(ctx, 4, []string{"held=3", "reason="}, "pace", "rollout", "deploy/app", "--follow", "--max-wait", "3s"),
 	)
 }

@@ -77,6 +77,7 @@ func withKarpenter() stage.Setup {
 // Plans returns the suite.
 func Plans() []stage.Plan {
 	setup := withKarpenter()
+	byDefault := stage.Setup{Machines: machines, Karpenter: true, Prepare: setup.Prepare}
 	return slices.Concat(
 		// Several cases count NodeClaims. With some 60 nodes registering at once, Karpenter was seen to order too many.
 		[]stage.Plan{{Name: "pools", Setup: setup, Cases: sharedCases(), Parallel: 3}},
@@ -86,6 +87,9 @@ func Plans() []stage.Plan {
 		setup.Alone("other pods would change Karpenter's batches",
 			poolCase("surge", stage.Options{Limit: 100, Window: 4 * time.Minute}, surged).Within(severalWindows).Nightly().Measured(),
 			poolCase("surge-kubelets", stage.Options{Limit: 8, Window: time.Hour}, surgedOnKubelets).Nightly(),
+		),
+		byDefault.Alone("it needs Pace's default settings, and the autoscaler to itself",
+			poolCase("spent-quota", nearlySpent(), scaledUpOnSpentQuota).Within(2*severalWindows).Nightly().Measured(),
 		),
 		setup.Alone("a NodeClaim of any pool gives Karpenter more time to answer",
 			poolCase("surge-ignored", stage.Options{Limit: 30, Window: 10 * time.Minute}, surgeIgnored).Nightly().Measured(),

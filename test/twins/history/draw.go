@@ -9,9 +9,10 @@ import (
 // lostImageEvery gives lost images the seeds that end in 9. A throw of the dice would change the history of every other seed.
 const lostImageEvery = 10
 
-// Of every 20 seeds, one goes to each of two subjects that the other draws rarely meet.
+// Of every 20 seeds, one goes to each of three subjects that the other draws rarely meet.
 const (
 	subjectEvery       = 20
+	wavesSeed          = 3
 	heldRecreateSeed   = 7
 	blockedReleaseSeed = 13
 )
@@ -23,6 +24,8 @@ func Draw(seed uint64) History {
 		return drawLostImage(dice)
 	}
 	switch seed % subjectEvery {
+	case wavesSeed:
+		return drawWaves(dice)
 	case heldRecreateSeed:
 		return drawHeldRecreate(dice)
 	case blockedReleaseSeed:
@@ -66,6 +69,25 @@ func drawLostImage(dice *rand.Rand) History {
 		if dice.IntN(2) == 0 { // otherwise the image returns when the history ends
 			h.Steps = append(h.Steps, Step{Verb: Recover, Wait: oneOf(dice, drawWait(dice), 3*time.Minute)})
 		}
+		if widen != nil {
+			widen(dice, &h)
+		}
+		if h.Validate() == nil {
+			return h
+		}
+	}
+}
+
+// drawWaves returns a history of a workload that is large enough for waves, and for a pause on its rate of failures.
+func drawWaves(dice *rand.Rand) History {
+	kind := oneOf(dice, append(kinds(), Rolling, Rolling, Rolling, Rolling, SurgeOnly, AllUnavailable)...)
+	widen := oneOf(dice, nil, nil, nil, withDrain, withLostNode, withPaceAway, withLimit)
+	for {
+		h := drawWorkload(dice, kind)
+		h.Replicas = Nodes + dice.IntN(maxReplicas-Nodes+1)
+		h.Stop = min(h.Stop, 10*time.Second)
+		h.Traits = append(h.Traits, Waves)
+		h.Steps = drawSteps(dice, h.Replicas)
 		if widen != nil {
 			widen(dice, &h)
 		}

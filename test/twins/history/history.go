@@ -115,7 +115,10 @@ const (
 // SlowImage makes each download take about 20 s.
 const SlowImage Trait = "slow-image"
 
-func traits() []Trait { return append(workloadTraits(), SlowImage) }
+// Waves has the annotations for a canary of one pod, and then waves of two nodes.
+const Waves Trait = "waves"
+
+func traits() []Trait { return append(workloadTraits(), SlowImage, Waves) }
 
 func workloadTraits() []Trait {
 	return []Trait{

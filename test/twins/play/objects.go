@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/twins/history"
 )
@@ -37,6 +38,14 @@ func objectMeta(namespace, name string) metav1.ObjectMeta {
 }
 
 func (s *side) meta() metav1.ObjectMeta { return objectMeta(s.stage.Name, app) }
+
+func (s *side) workloadMeta() metav1.ObjectMeta {
+	meta := s.meta()
+	if s.history.Has(history.Waves) {
+		meta.Annotations = map[string]string{v1alpha1.AnnotationCanary: "1", v1alpha1.AnnotationWaveSize: "2"}
+	}
+	return meta
+}
 
 // objects returns all that a side begins with, the workload last.
 func (s *side) objects() (all []client.Object) {
@@ -103,7 +112,7 @@ func (s *side) workload() client.Object {
 	case kind.IsDaemonSet():
 		return s.daemonSet()
 	}
-	return &appsv1.Deployment{ObjectMeta: s.meta(), Spec: appsv1.DeploymentSpec{
+	return &appsv1.Deployment{ObjectMeta: s.workloadMeta(), Spec: appsv1.DeploymentSpec{
 		Replicas: new(int32(s.wanted.replicas)), Selector: selectorOf(app), Template: s.template(),
 		Strategy: strategyOf(s.history.Kind), Paused: s.wanted.paused, MinReadySeconds: s.minReady(),
 	}}
@@ -167,7 +176,7 @@ func (s *side) statefulSet() *appsv1.StatefulSet {
 		spec.VolumeClaimTemplates = []corev1.PersistentVolumeClaim{*s.claim()}
 		spec.Template.Spec.Volumes = nil
 	}
-	return &appsv1.StatefulSet{ObjectMeta: s.meta(), Spec: spec}
+	return &appsv1.StatefulSet{ObjectMeta: s.workloadMeta(), Spec: spec}
 }
 
 func (s *side) daemonSet() *appsv1.DaemonSet {
@@ -179,7 +188,7 @@ func (s *side) daemonSet() *appsv1.DaemonSet {
 	if s.history.Has(history.MaxUnavailable) {
 		spec.UpdateStrategy.RollingUpdate = &appsv1.RollingUpdateDaemonSet{MaxUnavailable: new(intstr.FromInt(2))}
 	}
-	return &appsv1.DaemonSet{ObjectMeta: s.meta(), Spec: spec}
+	return &appsv1.DaemonSet{ObjectMeta: s.workloadMeta(), Spec: spec}
 }
 
 func requestsCPU(milli int64) corev1.ResourceRequirements {

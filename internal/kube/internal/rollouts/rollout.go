@@ -114,6 +114,20 @@ func canaryStep(s argo.CanaryStep) plan.CanaryStep {
 // Settled reports whether its newest revision serves.
 func (r *Rollout) Settled() bool { return r.Hash == "" || r.Hash == r.Stable }
 
+// Observed reports whether Argo's controller has seen the last change.
+func (r *Rollout) Observed() bool {
+	return r.Typed.Status.ObservedGeneration == strconv.FormatInt(r.Typed.Generation, 10)
+}
+
+// CurrentStep returns the step of its newest revision at which an analysis would make it wait.
+func (r *Rollout) CurrentStep() Step {
+	step := Step{Namespace: r.Namespace, Rollout: r.Name, UID: r.UID, Hash: r.Hash, Index: strconv.Itoa(r.Index)}
+	if r.blueGreen {
+		step.Index = StepPrePromotion
+	}
+	return step
+}
+
 // HasRevisionOf reports whether the newest revision is still that of the step.
 func (r *Rollout) HasRevisionOf(s Step) bool { return r.UID == s.UID && r.Hash == s.Hash }
 

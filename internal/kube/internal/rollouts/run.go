@@ -42,6 +42,8 @@ type Run struct {
 	// Answer is our last answer in JSON, as the run has it. Decision is its decision, and At is when we gave it.
 	Answer, Decision string
 	At               time.Time
+	// Error is why Argo's last request to our gate failed, or nothing.
+	Error string
 }
 
 // Told reports whether the last answer of our gate was this one.
@@ -120,6 +122,10 @@ func endedByHand(entries []metav1.ManagedFieldsEntry) bool {
 func (r *Run) readAnswer(m argo.Measurement) {
 	var answer struct {
 		Decision string `json:"decision"`
+	}
+	if m.Phase == argo.AnalysisPhaseError {
+		r.Error, r.At = m.Message, ptr.Deref(m.FinishedAt, metav1.Time{}).Time
+		return
 	}
 	if json.Unmarshal([]byte(m.Value), &answer) != nil || !slices.Contains([]string{Allow, Wait, Abort}, answer.Decision) {
 		return

@@ -46,6 +46,9 @@ spec:
     - jsonPath: .status.conditions[?(@.type=="Ready")].status
       name: Ready
       type: string
+    - jsonPath: .status.conditions[?(@.type=="Applies")].status
+      name: Applies
+      type: string
     - jsonPath: .metadata.creationTimestamp
       name: Age
       type: date
@@ -261,9 +264,9 @@ spec:
                 type: object
               pauseOn:
                 description: |-
-                  PauseOn sets how many pulls must fail for an unknown cause before Pace pauses a workload's
-                  revision. If an image is known to be missing, private or built for another platform, the
-                  revision is paused immediately.
+                  PauseOn sets how many pulls of a rollout must fail, for any cause, before Pace pauses it. Pace also
+                  pauses a rollout if all its new pods fail, or if its image is proven bad. One successful pull ends
+                  the pause.
                 properties:
                   failureRate:
                     anyOf:
@@ -289,8 +292,8 @@ spec:
                     anyOf:
                     - type: integer
                     - type: string
-                    description: ResumeBelow is the failure rate below which the workload
-                      resumes. Defaults to "5%".
+                    description: ResumeBelow is ignored, because one successful pull
+                      ends a pause.
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
                     - message: pauseOn.resumeBelow must be a percentage from 0% to
@@ -298,8 +301,9 @@ spec:
                       rule: 'type(self) == string ? self.matches(''^([0-9]|[1-9][0-9]|100)%$'')
                         : type(self) == int && self >= 0 && self <= 100'
                   window:
-                    description: Window is the period over which Pace calculates the
-                      failure rate. Defaults to 2m.
+                    description: |-
+                      Window is the period over which Pace calculates the failure rate. An Argo Rollout is aborted once
+                      all its new pods have failed for this long. Defaults to 2m.
                     maxLength: 40
                     type: string
                     x-kubernetes-validations:
@@ -485,14 +489,16 @@ spec:
                 properties:
                   abortBadImage:
                     description: |-
-                      AbortBadImage aborts a Rollout if one of its images is missing, denied or built for another platform. It does so even
-                      if the Rollout has no analysis, or if Argo ignores the analysis, as with Istio's subset routing. AbortBadImage
-                      requires Enforce mode and the role in manifests/integrations/argo-rollouts.
+                      AbortBadImage aborts a Rollout if one of its images is proven bad, or if all its new pods have failed to pull for a
+                      whole pauseOn.window without being throttled. It does so even if the Rollout has no analysis, or if Argo ignores the
+                      analysis, as with Istio's subset routing. AbortBadImage requires Enforce mode and the role in
+                      manifests/integrations/argo-rollouts.
                     type: boolean
                 type: object
               waves:
-                description: Waves limits how many nodes pull a workload's images
-                  at the same time.
+                description: |-
+                  Waves limits how many nodes pull a workload's images at the same time. The annotations
+                  pullpace.dev/wave-size and pullpace.dev/canary on a workload narrow that for its rollouts.
                 properties:
                   by:
                     description: 'By is the unit that waves.size counts: Node, Zone
@@ -556,7 +562,7 @@ spec:
                 type: string
               conditions:
                 description: |-
-                  Conditions are Ready, GateActive and NoneSlipped. NodesHeld is added if the policy taints new nodes. Overlapped is
+                  Conditions are Ready, Applies, GateActive and NoneSlipped. NodesHeld is added if the policy taints new nodes. Overlapped is
                   added if an older policy applies to some of its pods. PacingWithheld is added if the policy asks for pacing in an
                   installation without it.
                 items:

@@ -25,8 +25,4 @@ spec:
         templates:
         - {templateName: pull-budget, clusterScope: true}
         args:
-        - {name: namespace, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
-        - {name: rollout, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
         - {name: uid, valueFrom: {fieldRef: {fieldPath: metadata.uid}}}
-        - {name: hash, valueFrom: {podTemplateHashValue: Latest}}
-        - {name: step, value: prePromotion}

@@ -25,20 +25,13 @@ spec:
         templates:
         - {templateName: pull-health, clusterScope: true}
         args:
-        - {name: namespace, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
-        - {name: rollout, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
         - {name: uid, valueFrom: {fieldRef: {fieldPath: metadata.uid}}}
-        - {name: hash, valueFrom: {podTemplateHashValue: Latest}}
       steps:
       - analysis: &gate
           templates:
           - {templateName: pull-budget, clusterScope: true}
           args:
-          - {name: namespace, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
-          - {name: rollout, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
           - {name: uid, valueFrom: {fieldRef: {fieldPath: metadata.uid}}}
-          - {name: hash, valueFrom: {podTemplateHashValue: Latest}}
-          - {name: step, valueFrom: {fieldRef: {fieldPath: status.currentStepIndex}}}
       - setCanaryScale: {replicas: 5}
       - setWeight: 5
       - pause: {duration: 10m}
