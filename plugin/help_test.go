@@ -21,10 +21,10 @@ func withSubcommands(cmd *cobra.Command) []*cobra.Command {
 	return all
 }
 
-func TestHelpNamesBothUses(t *testing.T) {
+func TestHelpNamesWhatPaceDoes(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, interceptor.Funcs{})
-	h.expect(h.run("--help"), ExitOK, "Pacing prevents", "Pull first keeps the old pod")
+	h.expect(h.run("--help"), ExitOK, "pull budget", "pauses a rollout", "waves", "Argo Rollout", "autoscaler", "keeps an old pod")
 }
 
 func TestHelpIsGrouped(t *testing.T) {
@@ -62,7 +62,7 @@ func TestHelpShowsWhereToBegin(t *testing.T) {
 	for _, args := range exampleArgs(newRoot().Example) {
 		commands = append(commands, args[0])
 	}
-	if want := []string{"doctor", "audit", "simulate", "plan"}; !slices.Equal(commands, want) {
+	if want := []string{"rollout", "rollout", "check", "simulate", "doctor", "audit"}; !slices.Equal(commands, want) {
 		t.Errorf("the examples are %q, want %q", commands, want)
 	}
 	marks := map[string]string{"plan": "future", "cost": "remaining quota", "check": "pass or fail", "simulate": "scenario"}

@@ -60,22 +60,22 @@ func rootCommand(s *cli.Session) *cobra.Command {
 	name := s.Program()
 	root := &cobra.Command{
 		Use:   strings.ReplaceAll(name, " ", "-"),
-		Short: "Keep failing image pulls from stalling rollouts and taking services down",
-		Long: "Pace keeps failing image pulls from stalling rollouts and taking services down.\n\n" +
-			"Pacing prevents ImagePullBackOff caused by registry rate limits (429 Too Many Requests). Pace\n" +
-			"schedules pods onto nodes that already have their image, or holds the pods with a scheduling\n" +
-			"gate until the registry has enough quota.\n\n" +
-			"Pull first keeps the old pod of a StatefulSet, a DaemonSet or a Recreate Deployment until its\n" +
-			"node has pulled the new images. A wrong tag or an expired pull secret then stops the rollout,\n" +
-			"and not the service.",
+		Short: "Pace rollouts and scale-ups to what the registry will serve",
+		Long: "Pace gates rollouts and node-pool scale-ups on a pull budget that it reads from the registry's\n" +
+			"headers. It pauses a rollout whose pulls fail, staggers waves by node, and tests a policy in a\n" +
+			"simulator. It also keeps an old pod until its replacement can pull.",
 		Example: s.Examples(
+			"# Follow a rollout: its pull budget, its waves, and why it waits",
+			"rollout deploy/api",
+			"# Follow an Argo Rollout that has Pace's analysis step",
+			"rollout rollout/web",
+			"# Ask whether the quota covers 8 more nodes of an autoscaler's pool",
+			"check scaleup general --nodes 8",
+			"# Simulate a busy morning with and without Pace; this needs no cluster",
+			"simulate morning",
 			"# Find out why pulls fail, and which images can no longer be pulled; this needs no installation",
 			"doctor",
 			"audit -A",
-			"# See how pull first keeps services up during a broken release; this needs no cluster",
-			"simulate broken-release",
-			"# Find out whether growing from 40 to 200 nodes runs into a rate limit; this needs no cluster",
-			"plan -f manifests/ --nodes 40 --grow-to 200",
 		),
 		Annotations:       map[string]string{cobra.CommandDisplayNameAnnotation: name},
 		SilenceErrors:     true,
@@ -102,9 +102,9 @@ func rootCommand(s *cli.Session) *cobra.Command {
 		return cli.Usagef("%w; see `%s --help`", err, cmd.CommandPath())
 	})
 	s.Flags.AddFlags(root.PersistentFlags())
-	addGroup(root, "Diagnose", newDoctor(s), newStatus(s), newExplain(s), newBudget(s), newAudit(s))
-	addGroup(root, "Plan", newPlan(s), newCost(s), newCheck(s), newSimulate(s))
-	addGroup(root, "Operate", newMode(s), newRollout(s), newPrePull(s), newDrain(s), newWait(s), newPause(s), newResume(s), newExpedite(s))
+	addGroup(root, "Operate", newRollout(s), newMode(s), newPrePull(s), newDrain(s), newWait(s), newPause(s), newResume(s), newExpedite(s))
+	addGroup(root, "Plan", newCheck(s), newSimulate(s), newPlan(s), newCost(s))
+	addGroup(root, "Diagnose", newStatus(s), newExplain(s), newBudget(s), newDoctor(s), newAudit(s))
 	addGroup(root, "Install", newInstall(s), newUninstall(s), newVersion(s), newCompletion(s))
 	cli.ReadNumbersAsTyped(root)
 	root.SetUsageTemplate(usageTemplate(root))

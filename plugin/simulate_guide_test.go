@@ -22,8 +22,8 @@ type shownCommand struct {
 	said string
 }
 
-// captures returns the commands in the console blocks of a page. It leaves out those that show errors: tests in docs
-// check these.
+// captures returns the commands in the console blocks of a page. It leaves out those that show errors, which tests in docs
+// check, and those that show a running cluster.
 func captures(page string) []shownCommand {
 	var all []shownCommand
 	for _, part := range strings.Split(page, "```console\n")[1:] {
@@ -32,7 +32,8 @@ func captures(page string) []shownCommand {
 		for _, shown := range strings.Split("\n"+block, "\n$ kubectl pace ")[1:] {
 			line, said, _ := strings.Cut(shown, "\n")
 			said = strings.TrimSuffix(said, "\n") + "\n"
-			if !strings.HasPrefix(said, "error: ") {
+			showsCluster := strings.HasPrefix(line, "rollout ") || strings.HasPrefix(line, "check scaleup ")
+			if !strings.HasPrefix(said, "error: ") && !showsCluster {
 				all = append(all, shownCommand{words(line), said})
 			}
 		}
