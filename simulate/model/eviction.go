@@ -40,7 +40,9 @@ func (p *pod) countEviction(w *World) {
 	}
 	l := w.sets[p.set].workload
 	l.evictions++
-	knownToRun := func(c containerState) bool { return c.started && (!c.unreported || w.now.Sub(c.changedAt) > statusDelay) }
+	knownToRun := func(c containerState) bool {
+		return c.started && (!c.unreported || w.now.Sub(c.changedAt) > statusDelay)
+	}
 	if p.hasMainContainer(&w.parts, knownToRun) {
 		l.evictedAfterStart++
 	}
