@@ -60,3 +60,15 @@ func TestBudgetTellsWhoSpentTheWindow(t *testing.T) {
 		t.Errorf("%v: %s", err, h.out.String())
 	}
 }
+
+// No probe reports what remains of a declared limit.
+func TestADeclaredLimitHasWhatPaceCountsAsRemaining(t *testing.T) {
+	t.Parallel()
+	b := budget(14)
+	b.Spec.Limit = &v1alpha1.Limit{Source: v1alpha1.Fixed}
+	b.Status.Accounts[0].Remaining = 0
+	h := newHarness(t, interceptor.Funcs{}, pacedCluster(b)...)
+	h.expect(h.run("budget", "-o", "json"), ExitOK, `"remaining": 14`)
+	h.expect(h.run("budget", "hub", "--spent"), ExitOK)
+	h.expectNone("the registry counts")
+}

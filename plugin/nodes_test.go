@@ -3,6 +3,7 @@ package plugin
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -130,6 +131,40 @@ func TestCostOfNodes(t *testing.T) {
 				t.Errorf("%s\nwant now %d", h.out.String(), tc.startNow)
 			}
 		})
+	}
+}
+
+// The quota covers 4 nodes now, and all of it is back in 50 minutes.
+func TestCheckScaleUpAnswersAsTheGuardDoes(t *testing.T) {
+	t.Parallel()
+	boot := func(took time.Duration) v1alpha1.PullBudgetStatus {
+		return v1alpha1.PullBudgetStatus{BootTimes: []v1alpha1.BootTime{{Pool: "general", Took: metav1.Duration{Duration: took}}}}
+	}
+	scaleUp := func(pool string, marked int32) v1alpha1.PullBudgetStatus {
+		return v1alpha1.PullBudgetStatus{ScaleUps: []v1alpha1.ScaleUpStatus{{Name: pool, Account: "docker.io/anonymous", State: "NodesComing", Waiting: 40, Marked: marked}}}
+	}
+	for name, tc := range map[string]struct {
+		status     v1alpha1.PullBudgetStatus
+		nodes, now int
+	}{
+		"the nodes arrive before the quota":     {boot(49 * time.Minute), 10, 4},
+		"the quota is back when they arrive":    {boot(51 * time.Minute), 10, 10},
+		"one window covers 50 nodes":            {boot(51 * time.Minute), 60, 50},
+		"the guard withholds nodes":             {scaleUp("general", 10), 2, 0},
+		"the guard has asked for all":           {scaleUp("general", 40), 2, 2},
+		"the guard withholds from another pool": {scaleUp("gpu", 10), 2, 2},
+	} {
+		b := nodesBudget(8)
+		b.Status.BootTimes, b.Status.ScaleUps = tc.status.BootTimes, tc.status.ScaleUps
+		h := newHarness(t, listing(karpenterPool("general")), pacedCluster(b, agents(), poolNode("a", "karpenter.sh/nodepool", "general"))...)
+		code := h.run("check", "scaleup", "general", "--nodes", fmt.Sprint(tc.nodes))
+		var got view.NodesCheck
+		if err := json.Unmarshal(h.out.Bytes(), &got); err != nil {
+			t.Fatal(err)
+		}
+		if int(*got.Now) != tc.now || (code == ExitOK) != (tc.now == tc.nodes) {
+			t.Errorf("%s: %d of %d nodes may come, with exit code %d, want %d", name, *got.Now, tc.nodes, code, tc.now)
+		}
 	}
 }
 

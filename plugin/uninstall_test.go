@@ -59,6 +59,29 @@ func TestUninstallLeavesNothing(t *testing.T) {
 	h.expect(h.run("uninstall", "--now", "--crds"), ExitOK, "customresourcedefinition/pullbudgets.pullpace.dev")
 }
 
+func TestAPolicyThatStaysNoLongerSaysThatItGates(t *testing.T) {
+	t.Parallel()
+	h := installedCluster(t)
+	policy := read(h, &v1alpha1.PacePolicy{ObjectMeta: metav1.ObjectMeta{Name: "default"}})
+	policy.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionGateActive, Status: metav1.ConditionTrue}}
+	if err := h.client.Update(t.Context(), policy); err != nil {
+		t.Fatal(err)
+	}
+	// This fake keeps the status of a policy in the object itself.
+	h.client = interceptor.NewClient(h.client, interceptor.Funcs{
+		SubResourcePatch: func(ctx context.Context, c client.Client, name string, obj client.Object, patch client.Patch, options ...client.SubResourcePatchOption) error {
+			if _, isPolicy := obj.(*v1alpha1.PacePolicy); isPolicy {
+				return c.Patch(ctx, obj, patch)
+			}
+			return c.SubResource(name).Patch(ctx, obj, patch, options...)
+		},
+	})
+	h.expect(h.run("uninstall", "--now"), ExitOK)
+	if left := read(h, &v1alpha1.PacePolicy{ObjectMeta: metav1.ObjectMeta{Name: "default"}}).Status.Conditions; len(left) > 0 {
+		t.Errorf("the policy still has %+v", left)
+	}
+}
+
 // uninstall also removes what people added from the manifests: roles and templates for Argo by their label, and the
 // budget on NodePools. What others wrote on NodePools stays.
 func TestUninstallTakesWhatWasAdded(t *testing.T) {

@@ -148,6 +148,35 @@ func TestAWorkloadIsToldThatItsImageFails(t *testing.T) {
 	}
 }
 
+func TestOnePodShowsAPauseUntilALaterLeaderEndsIt(t *testing.T) {
+	t.Parallel()
+	b := makeBench(t, interceptor.Funcs{}, shop.Namespace(nil), shop.Policy(), shop.Budget(5), shop.Node("a"), shop.Deployment(),
+		shop.Pod(1, failedPull("ErrImagePull", noSuch)), shop.Pod(2, failedPull("ErrImagePull", noSuch)))
+	shown := func() (reasons []string) {
+		for _, i := range []int{1, 2} {
+			for _, c := range b.pod(i).Status.Conditions {
+				if c.Type == v1alpha1.ConditionRolloutPaused {
+					reasons = append(reasons, c.Reason)
+				}
+			}
+		}
+		return reasons
+	}
+	pauses := status.NewPauses(b.client)
+	for _, want := range []string{v1alpha1.ReasonPullsFailing, v1alpha1.ReasonBadImage} {
+		paused := engine.FailingRollout{Workload: "Deployment/shop/web", Revision: "v1", Paused: true, Proven: want == v1alpha1.ReasonBadImage}
+		pauses.Show(t.Context(), b.turn.objects.tracker, engine.Decision{At: shop.Start, Rollouts: []engine.FailingRollout{paused}})
+		if got := shown(); !slices.Equal(got, []string{want}) {
+			t.Errorf("the pods show %q, want %s once", got, want)
+		}
+	}
+	b = b.restart()
+	status.NewPauses(b.client).Show(t.Context(), b.turn.objects.tracker, engine.Decision{At: shop.Start})
+	if got := shown(); len(got) > 0 {
+		t.Errorf("after the pause, the pods show %q", got)
+	}
+}
+
 func TestAHoldSaysWhichFailuresCausedIt(t *testing.T) {
 	t.Parallel()
 	b := makeBench(t, interceptor.Funcs{}, shop.Namespace(nil), shop.Policy(), shop.Budget(5), shop.Node("a"), shop.Deployment(), shop.Pod(1, failedPull("ErrImagePull", noSuch)), shop.Pod(2))

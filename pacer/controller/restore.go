@@ -82,7 +82,8 @@ func (r *restorer) settle(ctx context.Context, now time.Time, tracker *tracking.
 			writes = append(writes, &fieldWrite{object: object, write: write})
 		}
 	}
-	deployments := r.altered(tracker, d)
+	failing := failingOwners(d)
+	deployments := r.altered(tracker, d, failing)
 	r.dateReuses(now, deployments)
 	resting := make([]bool, len(deployments))
 	for i, altered := range deployments {
@@ -95,7 +96,9 @@ func (r *restorer) settle(ctx context.Context, now time.Time, tracker *tracking.
 		}
 	}
 	for _, deployment := range tracker.Unprepared() {
-		if !r.suspensions.has(deployment.Namespace) {
+		// A pause postpones no progress deadline.
+		owner := workload.Owner{Kind: workload.DeploymentKind, Namespace: deployment.Namespace, Name: deployment.Name}
+		if !r.suspensions.has(deployment.Namespace) && !failing[owner] {
 			add(deployment, func() error { return r.prepare(ctx, deployment) })
 		}
 	}
@@ -129,22 +132,27 @@ func isDeployment(object client.Object) bool {
 	return is
 }
 
-// altered returns the Deployments whose fields were changed. If the image of one fails, its old pods stay, and its
-// deadline runs although new pods are held: the Deployment must report the failure.
-func (r *restorer) altered(tracker *tracking.Tracker, d engine.Decision) []workload.Altered {
-	deployments := tracker.Altered()
-	failingOwners := map[workload.Owner]bool{}
+// failingOwners returns the workloads of which a revision is paused.
+func failingOwners(d engine.Decision) map[workload.Owner]bool {
+	failing := map[workload.Owner]bool{}
 	for _, f := range d.Failing {
 		if owner, ok := workload.ParseOwner(f.Workload); ok {
-			failingOwners[owner] = true
+			failing[owner] = true
 		}
 	}
+	return failing
+}
+
+// altered returns the Deployments whose fields were changed. If the image of one fails, its old pods stay, and its
+// deadline runs although new pods are held: the Deployment must report the failure.
+func (r *restorer) altered(tracker *tracking.Tracker, d engine.Decision, failing map[workload.Owner]bool) []workload.Altered {
+	deployments := tracker.Altered()
 	lackOnlyRoom := tracker.LackOnlyRoom(d.Holds)
 	spared := map[workload.Owner]bool{}
 	for i := range deployments {
 		altered := &deployments[i]
 		owner := altered.Owner()
-		fails := failingOwners[owner]
+		fails := failing[owner]
 		if fails && altered.Held {
 			*altered = tracker.Unheld(*altered)
 		}

@@ -220,6 +220,19 @@ func TestARolloutThatFailsMissesItsDeadline(t *testing.T) {
 	}
 }
 
+// A rollout that has missed its deadline creates another pod, which the pause holds.
+func TestAPauseLiftsNoDeadline(t *testing.T) {
+	t.Parallel()
+	for want, failing := range map[string][]engine.Failing{shop.Imposed: nil, shop.Untouched: {{Workload: "Deployment/shop/web"}}} {
+		web := shop.Deployment(func(d *appsv1.Deployment) { d.Annotations = map[string]string{} })
+		b := makeBench(t, interceptor.Funcs{}, shop.Budget(1), shop.Policy(), shop.Namespace(nil), web, shop.Pod(1), shop.ReplicaSet("v1", 1))
+		b.turn.restorer.settle(t.Context(), shop.Start, b.turn.objects.tracker, engine.Decision{Failing: failing})
+		if got := shop.Fields(shop.Web(t, b.client)); got != want {
+			t.Errorf("with %+v:\ngot  %s\nwant %s", failing, got, want)
+		}
+	}
+}
+
 func savedCopy(text string) func(*appsv1.ReplicaSet) {
 	return func(rs *appsv1.ReplicaSet) { rs.Annotations[v1alpha1.AnnotationSaved] = text }
 }

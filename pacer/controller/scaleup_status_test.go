@@ -75,3 +75,17 @@ func TestANewLeaderKeepsTheDeadlineOfAScaleUp(t *testing.T) {
 		t.Errorf("the metric of the state is %v, want 1", got)
 	}
 }
+
+func TestBootTimesOutlastAChangeOfLeader(t *testing.T) {
+	t.Parallel()
+	budget := shop.Budget(100)
+	budget.Status.BootTimes = v1alpha1.NewBootTimes([]engine.BootTime{{Pool: "general", Took: 40 * time.Second}})
+	b := makeBench(t, interceptor.Funcs{}, shop.Namespace(nil), shop.Policy(), budget)
+	b.takeTurns(3)
+	if err := b.client.Get(t.Context(), client.ObjectKeyFromObject(budget), budget); err != nil {
+		t.Fatal(err)
+	}
+	if got := v1alpha1.BootTimeOf([]v1alpha1.PullBudget{*budget}, "general"); len(budget.Status.Accounts) == 0 || got != 40*time.Second {
+		t.Errorf("the new leader has written %+v", budget.Status)
+	}
+}

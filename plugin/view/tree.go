@@ -130,11 +130,19 @@ func (t Tree) Names() []string {
 // minTreeLines is the room for the tree below the longest heading.
 const minTreeLines = 5
 
+// roomyTreeLines is the room for a tree with a branch for each state and one for the old pods, below a blank line.
+const roomyTreeLines = 9
+
 // TreePage shows the state and the quota, and below them the nodes and pods. It folds the tree to fit one screen, unless the reader
 // asked for `-o wide`.
 func TreePage(w io.Writer, t Tree, st Style) error {
 	p := fitted(st)
 	p.treeHeading(t)
+	if st.screenLines()-p.lines() < roomyTreeLines { // what happens now matters more than the policy and the old pods
+		t.Terms, t.Old = nil, nil
+		p = fitted(st)
+		p.treeHeading(t)
+	}
 	p.blank()
 	p.branches(t, max(st.screenLines()-p.lines(), minTreeLines))
 	return p.flush(w)

@@ -35,7 +35,7 @@ func (b *breakers) pauseIfProven(now time.Time, r *revision, f PullFailed, fault
 // names, or nil.
 func (b *breakers) pauseIfFailing(now time.Time, a *account, p *pod, f PullFailed, cause feedback.Cause) {
 	g, n := p.group.Get(), p.node.Get()
-	if g == nil || n == nil || !g.RollsOut || g.Pinned || f.Class == feedback.KubeletQPS {
+	if g == nil || n == nil || !g.RollsOut || g.Pinned || g.Unpaced || f.Class == feedback.KubeletQPS {
 		return
 	}
 	r := g.revision

@@ -5,7 +5,9 @@ func (t *turn) tellRollouts(b *breakers) {
 	for _, r := range b.openRevisions {
 		if breaker := t.snapshot.openBreakerOf(r); breaker != nil {
 			t.decision.Rollouts = append(t.decision.Rollouts, FailingRollout{
-				Workload: r.workload, Revision: r.revision, Cause: breaker.Cause, Paused: true, Proven: !r.unproven, Hopeless: !r.unproven || t.failsThroughout(r)})
+				Workload: r.workload, Revision: r.revision, Cause: breaker.Cause,
+				Paused: !r.isUnpaced(), Proven: !r.unproven, Hopeless: !r.unproven || t.failsThroughout(r),
+			})
 		}
 	}
 	for _, r := range b.failingRollouts {

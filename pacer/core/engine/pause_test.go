@@ -2,6 +2,7 @@ package engine
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -87,6 +88,17 @@ func TestWhenARolloutPauses(t *testing.T) {
 		tc.play(m)
 		if got := m.nextPodWaits(); got != tc.pauses {
 			t.Errorf("%s: the next pod waits: %t, want %t", name, got, tc.pauses)
+		}
+	}
+}
+
+func TestAPolicyThatOnlyPullsFirstPausesNothing(t *testing.T) {
+	t.Parallel()
+	for _, class := range []feedback.Class{feedback.Throttled, feedback.PlainHTTP, feedback.WrongPlatform} {
+		m := rollingOut(func(g *Group) { g.Unpaced = true })
+		m.failOn(class, 0, 1)
+		if d := m.decide(); slices.ContainsFunc(d.Rollouts, func(r FailingRollout) bool { return r.Paused }) {
+			t.Errorf("%s: %+v", class, d.Rollouts)
 		}
 	}
 }

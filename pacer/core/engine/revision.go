@@ -12,6 +12,11 @@ func (r *revision) rollsOut() bool {
 	return slices.ContainsFunc(r.groups, func(g *group) bool { return g.RollsOut && !g.Pinned })
 }
 
+// isUnpaced reports whether the policy of a revision only pulls first, so that none of its pods waits.
+func (r *revision) isUnpaced() bool {
+	return slices.ContainsFunc(r.groups, func(g *group) bool { return g.Unpaced })
+}
+
 // failingPodCount returns how many pods of a revision wait on their node after a failed pull.
 func (r *revision) failingPodCount() (pods int) {
 	for _, g := range r.groups {

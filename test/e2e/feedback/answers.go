@@ -79,18 +79,19 @@ func pushArtifact(ctx context.Context, s *stage.Stage) (string, func(), error) {
 }
 
 // mirrorLost lets more pods fail than a failure rate needs. Their nodes were told from the start to ask a mirror that has no
-// name. That is no fault of the registry, so the next pod must not wait.
+// name. That pauses their rollout, but is no fault of the registry, so its account must not pause.
 func mirrorLost(ctx context.Context, s *scene, _ *suite.Report) error {
 	const failing = feedback.DefaultMinPods + 1
-	d, err := s.Deployment(ctx, "app", failing)
-	if err != nil {
+	if err := s.Deploy(ctx, "app", failing); err != nil {
 		return err
 	}
-	fail := func(want int) error {
-		_, err := s.AwaitPods(ctx, "app", fmt.Sprintf("%d pulls to fail", want), func(pods []corev1.Pod) bool { return stage.Count(pods, inBackOff) == want })
+	settle := func(want int) error {
+		_, err := s.AwaitPods(ctx, "app", fmt.Sprintf("%d pods to fail or to be paused", want), func(pods []corev1.Pod) bool {
+			return stage.Count(pods, inBackOff)+stage.Count(pods, stage.HeldFor(core.ImageFailing)) == want
+		})
 		return err
 	}
-	return errors.Join(s.Create(ctx, d), fail(failing), s.Kubectl(ctx, "scale", "deploy/app", "--replicas", fmt.Sprint(failing+1), "-n", s.Name).Tells(0), fail(failing+1),
-		s.Says(ctx, 0, []string{"name of the mirror", "pauses nothing", string(feedback.DNS)}, "pace", "explain", "deploy/app", "-n", s.Name),
+	return errors.Join(settle(failing), s.Kubectl(ctx, "scale", "deploy/app", "--replicas", fmt.Sprint(failing+1), "-n", s.Name).Tells(0), settle(failing+1),
+		s.Says(ctx, 0, []string{"PAUSED", "name of the mirror", string(feedback.DNS)}, "pace", "explain", "deploy/app", "-n", s.Name),
 		checkClass(s, feedback.DNS), checkNeverHeldFor(s.witness, []string{"app"}, core.BreakerOpen))
 }

@@ -34,6 +34,10 @@ func badTag(ctx context.Context, s *scene, r *suite.Report) error {
 	if err := s.Create(ctx, bad); err != nil {
 		return err
 	}
+	// Only a new image that is served after the first failure shows that the registry works.
+	if _, err := s.AwaitPods(ctx, "bad", "a pull to fail", func(pods []corev1.Pod) bool { return stage.Count(pods, inBackOff) > 0 }); err != nil {
+		return err
+	}
 	good, err := s.Fleet(ctx, 5)
 	if err != nil {
 		return err

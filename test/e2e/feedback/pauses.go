@@ -48,7 +48,7 @@ func missingTagPauses(ctx context.Context, s *scene, r *suite.Report) error {
 	target, wayBack := "deploy/"+paused, "rollout undo"
 	err := errors.Join(
 		s.Says(ctx, 0, []string{"PAUSED", "not found", wayBack}, "pace", "explain", target, "-n", s.Name),
-		s.Says(ctx, 0, []string{"paused", wayBack}, "pace", "status", "-n", s.Name),
+		s.Says(ctx, 0, []string{wayBack + " " + target + " -n " + s.Name}, "pace", "status", "-o", "json"),
 		s.Says(ctx, 4, []string{"state=paused", "reason=ImageFailing"}, "pace", "rollout", target, "-n", s.Name, "--max-wait", "2s"),
 	)
 	if err != nil {
