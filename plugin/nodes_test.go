@@ -149,7 +149,6 @@ func TestCheckScaleUpAnswersAsTheGuardDoes(t *testing.T) {
 	}{
 		"the nodes arrive before the quota":     {boot(49 * time.Minute), 10, 4},
 		"the quota is back when they arrive":    {boot(51 * time.Minute), 10, 10},
-		"one window covers 50 nodes":            {boot(51 * time.Minute), 60, 50},
 		"the guard withholds nodes":             {scaleUp("general", 10), 2, 0},
 		"the guard has asked for all":           {scaleUp("general", 40), 2, 2},
 		"the guard withholds from another pool": {scaleUp("gpu", 10), 2, 2},

@@ -109,7 +109,7 @@ func plannedNodes(t *testing.T, pods []*corev1.Pod) (nodes []string) {
 		t.Fatal(err)
 	}
 	recorder := events.NewRecorder(&record.FakeRecorder{})
-	results, err := simulation.NewScheduler(ctx, c, pools, cluster, nil, topology, instanceTypes, nil, recorder, clock, nil, nil).Solve(ctx, pods)
+	results, err := simulation.NewScheduler(ctx, c, pools, cluster, nil, topology, instanceTypes, nil, recorder, clock, nil, nil, nil, nil).Solve(ctx, pods)
 	if err != nil {
 		t.Fatal(err)
 	}

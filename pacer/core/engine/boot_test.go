@@ -8,7 +8,7 @@ import (
 	"github.com/pullpace/pace/pacer/core"
 )
 
-// The quota was spent 10 s ago, and its window is an hour.
+// The quota was spent 10 s ago, and its window is an hour. The nodes run no DaemonSet.
 func TestNodesAreRequestedOneBootBeforeTheirQuota(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {
@@ -20,6 +20,7 @@ func TestNodesAreRequestedOneBootBeforeTheirQuota(t *testing.T) {
 		"another pool is slow":     {known: []BootTime{{Pool: "gpu", Took: 4 * time.Minute}}, boot: AssumedBoot},
 	} {
 		m := scalingUp(100, 0, nil)
+		m.observe(Event{Pool: &Pool{ID: "all", Nodes: []core.NodeID{"n0", "n1"}, Growth: &Growth{Announced: true}}})
 		m.engine.Restore(m.now, State{BootTimes: tc.known})
 		m.advance(time.Second)
 		m.probe()

@@ -2,6 +2,7 @@ package engine
 
 import (
 	"math"
+	"slices"
 	"time"
 
 	"github.com/pullpace/pace/pacer/core"
@@ -99,16 +100,29 @@ func (b *nodeBill) isCovered(t *turn, c *candidate, a *accountState, isFirst boo
 	}
 	reserve := t.snapshot.free(a, core.ClassNodeCritical) - t.snapshot.free(a, c.group.Class)
 	units := a.used + reserve + bill
-	lead := t.cluster.bootTimeOf(c.group.Pool)
+	lead := t.leadTime(c.group, a)
 	if a.supply.Covers(units, lead) {
 		return true
 	}
-	if a.supply.Covers(units, lead+time.Minute) { // the quota comes closer without an event
+	switch { // the quota comes closer without an event
+	case lead == 0:
+	case a.supply.Covers(units, lead+time.Minute):
 		t.expireAt(t.now)
-	} else {
+	default:
 		t.expireAt(t.now.Add(time.Minute))
 	}
 	return false
+}
+
+// leadTime returns how long before their quota the pods of a group ask for nodes. Over a long window, the forecast is off by as much as
+// a boot takes, and a boot is little to save. So nodes whose DaemonSets need that quota then wait until it is there.
+func (t *turn) leadTime(g *group, a *accountState) time.Duration {
+	growth := t.cluster.pools[g.Pool].Growth
+	isCharged := func(u ImageUse) bool { return slices.Contains(t.cluster.accountsOfNewNode(growth, &u), a.account.ID) }
+	if a.ledger.Window() >= 10*longestBoot && slices.ContainsFunc(growth.Bundle, isCharged) {
+		return 0
+	}
+	return t.cluster.bootTimeOf(g.Pool)
 }
 
 // addNodes adds the DaemonSets of the nodes that some pods need. The ledgers already count those of nodes that exist or are coming.

@@ -132,7 +132,7 @@ func prepareSamples(ctx context.Context, s *stage.Stage) error {
 			return err
 		}
 	}
-	for _, tag := range []string{"3.1", "3.2", "3.3", "3.4.1"} {
+	for _, tag := range []string{"3.1", "3.2", "3.3", "3.4.1", "3.5"} {
 		if err := s.Push(ctx, "registry.k8s.io/pause:"+tag); err != nil {
 			return err
 		}
