@@ -100,7 +100,7 @@ func TestAReleasedPodGetsItsNode(t *testing.T) {
 	t.Parallel()
 	clock := clocktesting.NewFakeClock(time.Unix(0, 0))
 	c := fake.NewClientBuilder().WithScheme(scheme.Scheme).Build()
-	provisioner := provisioning.NewProvisioner(c, nil, cloud{}, nil, clock, nil, nil)
+	provisioner := provisioning.NewProvisioner(c, nil, cloud{}, nil, clock, nil, nil, nil)
 	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web-1"}, Status: corev1.PodStatus{Phase: corev1.PodPending, Conditions: []corev1.PodCondition{
 		{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: corev1.PodReasonUnschedulable}}}}
 	gate.Hold(pod, clock.Now(), time.Hour)
