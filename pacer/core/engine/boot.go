@@ -25,7 +25,7 @@ type BootTime struct {
 	Took time.Duration `json:"took"`
 }
 
-// bootTimes measures how long nodes boot.
+// bootTimes records how long nodes boot. boot_watch.go measures that.
 type bootTimes struct {
 	took map[string]time.Duration // by the name of the pool
 	// requestedAt has the pools to which nodes are coming. The time is zero once the first has come, or if the request was not seen.

@@ -114,8 +114,8 @@ func (b *nodeBill) isCovered(t *turn, c *candidate, a *accountState, isFirst boo
 	return false
 }
 
-// leadTime returns how long before their quota the pods of a group ask for nodes. Over a long window, the forecast is off by as much as
-// a boot takes, and a boot is little to save. So nodes whose DaemonSets need that quota then wait until it is there.
+// leadTime returns how long before their quota the pods of a group ask for nodes. A boot is little to save in a long window, and
+// DaemonSets that start early are throttled. So nodes whose DaemonSets need that quota then wait until it is there.
 func (t *turn) leadTime(g *group, a *accountState) time.Duration {
 	growth := t.cluster.pools[g.Pool].Growth
 	isCharged := func(u ImageUse) bool { return slices.Contains(t.cluster.accountsOfNewNode(growth, &u), a.account.ID) }

@@ -9,7 +9,7 @@ import (
 // Without Pace, a service that needs few pulls often gets them before a large scale-up has used the quota. It must not lose that by
 // waiting in line.
 
-// smallShare is the part of a limit that a small scale-up needs at most.
+// smallShare divides a limit: a small scale-up needs at most a tenth of it.
 const smallShare = 10
 
 // isSmall reports whether a candidate adds few pods: even a pull for each of them is a tenth of each limit at most.
