@@ -29,7 +29,7 @@ func Defaults() []Default {
 		{"placement", "follow Auto (pods share nodes that have their image if that saves a wait; or Never), minNodes 3"},
 		{"waves", "by Node, size 0 (the quota decides), canary 0"},
 		{"nodes", "hold false, size 0, maxHold 10m"},
-		{"pauseOn", "failureRate 20 %, minPods 5, window 2m, resumeBelow 5 %"},
+		{"pauseOn", "failureRate 20 %, minPods 5, window 2m"},
 		{"limit.source", "Observed"},
 		{"probe.interval", "every 20s while pods wait (or a sixtieth of the window, if that is less) and at each predicted refill; 5m when idle, floor 1s, jitter 10 %"},
 		{"lag", "5s, or a twelfth of the window if that is less"},
@@ -92,7 +92,6 @@ func (s *PacePolicySpec) Default() {
 // Default fills in the fields that are not set.
 func (p *PauseOn) Default() {
 	setDefaultPointer(&p.FailureRate, intstr.FromString("20%"))
-	setDefaultPointer(&p.ResumeBelow, intstr.FromString("5%"))
 	setDefaultPointer(&p.MinPods, DefaultMinPods)
 	setDefaultPointer(&p.Window, metav1.Duration{Duration: DefaultPauseWindow})
 }

@@ -317,6 +317,19 @@ func TestDefinitionsAreAccepted(t *testing.T) {
 	}
 }
 
+// The ignored resumeBelow must not make the controller refuse a policy that the API server has stored.
+func TestAnyFailureRateIsValid(t *testing.T) {
+	t.Parallel()
+	schema := compile(t)["PacePolicy"]
+	for _, pauseOn := range []string{"{failureRate: 1%}", "{failureRate: 100%}", "{failureRate: 10%, resumeBelow: 50%}"} {
+		manifest := "apiVersion: pullpace.dev/v1alpha1\nkind: PacePolicy\nmetadata: {name: x}\nspec: {pauseOn: " + pauseOn + "}\n"
+		errs, err := decodeAndValidate("PacePolicy", manifest)
+		if errs = append(errs, schema.check(t, manifest)...); err != nil || len(errs) > 0 {
+			t.Errorf("pauseOn %s is refused: %v, %v", pauseOn, err, errs)
+		}
+	}
+}
+
 // The API server and Validate agree on a limit that names no rate.
 func TestLearnAndMaxInFlightStandAlone(t *testing.T) {
 	t.Parallel()

@@ -123,7 +123,7 @@ func TestTableOfDefaultsIsTrue(t *testing.T) {
 		"placement":               {"follow " + string(policy.Placement.Follow), fmt.Sprintf("minNodes %d", *policy.Placement.MinNodes)},
 		"waves":                   {"by " + string(policy.Waves.By) + ", size 0", "canary 0"},
 		"nodes":                   {"hold false, size 0, maxHold " + short(policy.Nodes.MaxHold.Duration)},
-		"pauseOn":                 {strings.Replace(policy.PauseOn.FailureRate.StrVal, "%", " %", 1), "minPods 5", "window " + short(policy.PauseOn.Window.Duration), "resumeBelow 5 %"},
+		"pauseOn":                 {strings.Replace(policy.PauseOn.FailureRate.StrVal, "%", " %", 1), "minPods 5", "window " + short(policy.PauseOn.Window.Duration)},
 		"limit.source":            {string(budget.Limit.Source)},
 		"reserve":                 {fmt.Sprintf("percent %d", *budget.Reserve.Percent), "rollback " + string(budget.Reserve.Rollback)},
 		"breaker":                 {"20 %", short(v1alpha1.DefaultBreakerBase), short(v1alpha1.DefaultBreakerMax)},

@@ -235,11 +235,12 @@ func (s *PacePolicySpec) Validate() field.ErrorList {
 	pause, p := spec.field("pauseOn"), s.PauseOn
 	pause.field("window").between(p.Window, time.Nanosecond, 24*time.Hour)
 	pause.field("minPods").atLeastOne(*p.MinPods)
-	failure, ok := percent(p.FailureRate)
+	_, ok := percent(p.FailureRate)
 	pause.field("failureRate").want(ok, p.FailureRate.String(), "must be a percentage such as 20%")
-	resume, resumeOK := percent(p.ResumeBelow)
-	pause.field("resumeBelow").want(resumeOK, p.ResumeBelow.String(), "must be a percentage such as 5%")
-	pause.field("resumeBelow").want(!ok || !resumeOK || resume <= failure, resume, "must not be above failureRate, which is "+strconv.Itoa(failure)+"%")
+	if p.ResumeBelow != nil {
+		_, ok := percent(p.ResumeBelow)
+		pause.field("resumeBelow").want(ok, p.ResumeBelow.String(), "must be a percentage such as 5%")
+	}
 	spec.field("defaultClass").class(s.DefaultClass)
 	seen := map[string]bool{}
 	for i, m := range s.Classes {
