@@ -45,6 +45,7 @@ func readQuestion(body io.Reader) (workload.Step, error) {
 // complete fills in what a caller has left out. It returns false if the Rollout is not known.
 //
 // The step that waits for quota is taken from the API server. The cache may still be at the step before, whose answer was to go on.
+// If the API server is slow, the cache counts all the same, because the gate fails open.
 func (g *Gate) complete(ctx context.Context, asked workload.Step) (workload.Step, bool) {
 	if asked.Namespace != "" && asked.Rollout != "" && asked.Hash != "" && asked.Index != "" {
 		return asked, true
@@ -52,8 +53,7 @@ func (g *Gate) complete(ctx context.Context, asked workload.Step) (workload.Step
 	known, found := g.watch.rollout(asked.UID)
 	current := known.step
 	if found && asked.Index != workload.StepHealth && (asked.Hash == "" || asked.Index == "") {
-		var live *workload.Rollout
-		if live, found = g.readLive(ctx, asked.UID); found {
+		if live, isRead := g.readLive(ctx, asked.UID); isRead {
 			current = live.CurrentStep()
 		}
 	}

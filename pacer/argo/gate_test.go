@@ -134,6 +134,17 @@ func TestTheUIDAloneNamesTheCurrentStep(t *testing.T) {
 	}
 }
 
+// The API server does not serve the Rollout, as when it is too slow.
+func TestTheCacheNamesTheStepIfTheRolloutCannotBeRead(t *testing.T) {
+	t.Parallel()
+	g := makeGate(t, true, shop.Run("0", "Running", ""))
+	g.watch.See(shop.Rollout(0), false)
+	answerSoon(g, stepZero(), Allow(core.Budget))
+	if a := askAs(t, g, `{"uid":"r1"}`); a.Decision != workload.Allow {
+		t.Errorf("answer %+v, want that for step 0", a)
+	}
+}
+
 func TestAnAbortIsOnlyForTheRevisionThatTheRolloutStillWants(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {
