@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -69,6 +70,7 @@ func Start(ctx context.Context, o Options) (*Agent, error) {
 	})
 	_, nodeErr := nodeFactory.Core().V1().Nodes().Informer().AddEventHandler(cache.ResourceEventHandlerFuncs{
 		AddFunc:    func(obj any) { a.addNode(ctx, obj.(*corev1.Node)) },
+		UpdateFunc: func(_, obj any) { a.updateNode(obj.(*corev1.Node)) },
 		DeleteFunc: a.removeNode,
 	})
 	if err := errors.Join(podErr, nodeErr); err != nil {
@@ -97,7 +99,19 @@ func (a *Agent) addNode(ctx context.Context, n *corev1.Node) {
 	a.mu.Lock()
 	a.machines[n.Name], a.cancels[n.Name] = m, cancel
 	a.mu.Unlock()
+	a.updateNode(n)
 	a.workers.Go(func() { m.run(ctx, a) })
+}
+
+// updateNode starts the network of a node when it first is Ready.
+func (a *Agent) updateNode(n *corev1.Node) {
+	isReady := func(c corev1.NodeCondition) bool { return c.Type == corev1.NodeReady && c.Status == corev1.ConditionTrue }
+	a.mu.Lock()
+	m := a.machines[n.Name]
+	a.mu.Unlock()
+	if m != nil && slices.ContainsFunc(n.Status.Conditions, isReady) && !m.hasNetwork.Swap(true) {
+		a.wake(n.Name)
+	}
 }
 
 func (a *Agent) removeNode(obj any) {

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -21,12 +22,14 @@ const (
 	errorFor    = time.Second
 )
 
-// machine is one node. It pulls one image at a time, as kubelets do by default. Only its own goroutine uses it.
+// machine is one node. It pulls one image at a time, as kubelets do by default. Only its own goroutine uses its maps.
 type machine struct {
 	name   string
 	client *http.Client
 	// wake has room for one signal. More are not needed: sync looks at all pods.
 	wake chan struct{}
+	// hasNetwork is set by the agent once the node has been Ready. Until then, only pods on the host's network start.
+	hasNetwork atomic.Bool
 
 	cached      map[string]Image
 	backoffs    map[attempt]*backoff
@@ -88,7 +91,7 @@ func (m *machine) sync(ctx context.Context, a *Agent) (next time.Time) {
 		return cmp.Or(x.CreationTimestamp.Compare(y.CreationTimestamp.Time), cmp.Compare(x.Name, y.Name))
 	})
 	for _, p := range pods {
-		if m.done[p.UID] || p.DeletionTimestamp != nil {
+		if m.done[p.UID] || p.DeletionTimestamp != nil || (!m.hasNetwork.Load() && !p.Spec.HostNetwork) {
 			continue
 		}
 		lookAgain, err := m.pod(ctx, a, p)

@@ -55,7 +55,8 @@ func newFixture(t *testing.T, allowed int64, pods ...*corev1.Pod) fixture {
 		}
 	}
 	client := fake.NewClientset(&corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "n1"}, Status: corev1.NodeStatus{
-		Images: []corev1.ContainerImage{{Names: []string{"hub.test/baked:1"}}},
+		Images:     []corev1.ContainerImage{{Names: []string{"hub.test/baked:1"}}},
+		Conditions: []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue}},
 	}})
 	for _, p := range pods {
 		if _, err := client.CoreV1().Pods(p.Namespace).Create(t.Context(), p, metav1.CreateOptions{}); err != nil {
@@ -191,6 +192,33 @@ func TestMessagesAreThoseOfContainerd(t *testing.T) {
 			"toomanyrequests: You have reached your unauthenticated pull rate limit. https://www.docker.com/increase-rate-limit"
 		if diff := cmp.Diff(want, p.Status.ContainerStatuses[0].State.Waiting.Message); diff != "" {
 			t.Errorf("message (-want +got):\n%s", diff)
+		}
+	})
+}
+
+// A kubelet refuses to start other pods while its network is not ready, even if they are bound to its node.
+func TestOnlyPodsOnTheHostsNetworkStartBeforeTheNodeIsReady(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		app, cni := pod("app", "hub.test/one:1"), pod("cni", "hub.test/many:1")
+		app.Spec.NodeName, cni.Spec.NodeName, cni.Spec.HostNetwork = "n2", "n2", true
+		r := newFixture(t, 100, app, cni)
+		nodes := r.client.CoreV1().Nodes()
+		node, err := nodes.Create(t.Context(), &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "n2"}}, metav1.CreateOptions{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		synctest.Wait()
+		if r.state("app") != "" || r.state("cni") != "Running" {
+			t.Errorf("before the node is Ready, app is %q and cni is %q", r.state("app"), r.state("cni"))
+		}
+		node.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue}}
+		if _, err := nodes.UpdateStatus(t.Context(), node, metav1.UpdateOptions{}); err != nil {
+			t.Fatal(err)
+		}
+		synctest.Wait()
+		if got := r.state("app"); got != "Running" {
+			t.Errorf("on a Ready node, app is %q", got)
 		}
 	})
 }
