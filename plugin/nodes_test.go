@@ -134,7 +134,7 @@ func TestCostOfNodes(t *testing.T) {
 	}
 }
 
-// The quota covers 4 nodes now, and all of it is back in 50 minutes.
+// The quota covers 4 nodes now. The rest was spent ten minutes ago, and is back a window after that.
 func TestCheckScaleUpAnswersAsTheGuardDoes(t *testing.T) {
 	t.Parallel()
 	boot := func(took time.Duration) v1alpha1.PullBudgetStatus {
@@ -145,15 +145,18 @@ func TestCheckScaleUpAnswersAsTheGuardDoes(t *testing.T) {
 	}
 	for name, tc := range map[string]struct {
 		status     v1alpha1.PullBudgetStatus
+		window     time.Duration
 		nodes, now int
 	}{
-		"the nodes arrive before the quota":     {boot(49 * time.Minute), 10, 4},
-		"the quota is back when they arrive":    {boot(51 * time.Minute), 10, 10},
-		"the guard withholds nodes":             {scaleUp("general", 10), 2, 0},
-		"the guard has asked for all":           {scaleUp("general", 40), 2, 2},
-		"the guard withholds from another pool": {scaleUp("gpu", 10), 2, 2},
+		"the nodes arrive before the quota":       {boot(time.Minute), 12 * time.Minute, 10, 4},
+		"the quota is back when they arrive":      {boot(3 * time.Minute), 12 * time.Minute, 10, 10},
+		"DaemonSets get no lead in a long window": {boot(51 * time.Minute), time.Hour, 10, 4},
+		"the guard withholds nodes":               {scaleUp("general", 10), time.Hour, 2, 0},
+		"the guard has asked for all":             {scaleUp("general", 40), time.Hour, 2, 2},
+		"the guard withholds from another pool":   {scaleUp("gpu", 10), time.Hour, 2, 2},
 	} {
 		b := nodesBudget(8)
+		b.Status.Accounts[0].Window.Duration = tc.window
 		b.Status.BootTimes, b.Status.ScaleUps = tc.status.BootTimes, tc.status.ScaleUps
 		h := newHarness(t, listing(karpenterPool("general")), pacedCluster(b, agents(), poolNode("a", "karpenter.sh/nodepool", "general"))...)
 		code := h.run("check", "scaleup", "general", "--nodes", fmt.Sprint(tc.nodes))

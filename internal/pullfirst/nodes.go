@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 )
 
@@ -82,16 +83,16 @@ func (m Move) Choose(targets []Target) int {
 		}
 		b := targets[best]
 		order := cmp.Or(
-			trueFirst(m.Stays(t), m.Stays(b)),
-			trueFirst(!t.Blocked, !b.Blocked),
-			trueFirst(!gathers(t), !gathers(b)),
-			trueFirst(savesPull(t), savesPull(b)),
+			core.TrueFirst(m.Stays(t), m.Stays(b)),
+			core.TrueFirst(!t.Blocked, !b.Blocked),
+			core.TrueFirst(!gathers(t), !gathers(b)),
+			core.TrueFirst(savesPull(t), savesPull(b)),
 			cmp.Compare(b.Preference, t.Preference),
 			cmp.Compare(t.Siblings, b.Siblings),
-			trueFirst(m.Stateful && t.Own, m.Stateful && b.Own),
-			trueFirst(t.Has, b.Has),
-			trueFirst(t.Own, b.Own),
-			trueFirst(t.Newer, b.Newer),
+			core.TrueFirst(m.Stateful && t.Own, m.Stateful && b.Own),
+			core.TrueFirst(t.Has, b.Has),
+			core.TrueFirst(t.Own, b.Own),
+			core.TrueFirst(t.Newer, b.Newer),
 			cmp.Compare(b.Room, t.Room),
 		)
 		if order < 0 {
@@ -99,14 +100,4 @@ func (m Move) Choose(targets []Target) int {
 		}
 	}
 	return best
-}
-
-func trueFirst(a, b bool) int {
-	switch {
-	case a == b:
-		return 0
-	case a:
-		return -1
-	}
-	return 1
 }

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"strings"
 	"time"
+
+	"github.com/pullpace/pace/pacer/core"
 )
 
 // Terms say how Pace treats the rollouts of a workload.
@@ -51,10 +53,9 @@ func (t Terms) sentence() string {
 
 // byNode returns the narrowest waves that count nodes.
 func (t Terms) byNode() Waves {
-	narrower := func(a, b int) int { return cmp.Or(min(a, b), a, b) }
-	waves := Waves{Size: t.OwnWaves.Size, Canary: narrower(t.Waves.Canary, t.OwnWaves.Canary)}
+	waves := Waves{Size: t.OwnWaves.Size, Canary: core.SmallerLimit(t.Waves.Canary, t.OwnWaves.Canary)}
 	if cmp.Or(t.Waves.By, "Node") == "Node" {
-		waves.Size = narrower(waves.Size, t.Waves.Size)
+		waves.Size = core.SmallerLimit(waves.Size, t.Waves.Size)
 	}
 	return waves
 }

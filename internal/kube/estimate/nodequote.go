@@ -10,6 +10,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
 	"github.com/pullpace/pace/internal/kube/inspect"
@@ -28,7 +29,7 @@ type ToQuoteNodes struct {
 	// come.
 	Node  inspect.NodeTemplate
 	Count int
-	// Boot is how long the nodes take to arrive if they are requested now. The quota that returns meanwhile counts.
+	// Boot is how long the nodes take to arrive if they are requested now. The quota that returns meanwhile counts; see [engine.LeadTime].
 	Boot time.Duration
 	// Present are existing nodes of the same pool. They tell which images new ones have from the
 	// start.
@@ -83,20 +84,26 @@ func QuoteNodes(in ToQuoteNodes) NodesQuote {
 	if in.Boot == 0 || quote.Allowed == nil || quote.Reason != string(core.WaitingForBudget) {
 		return quote
 	}
-	if in.coversOnArrival(quote) {
+	if q.coversOnArrival(quote) {
 		quote.Verdict, quote.Reason, quote.Finish = v1alpha1.QuoteAllow, "", v1alpha1.Forecast{}
 		quote.Allowed, quote.Binds = &in.Count, ""
 		return quote
 	}
 	covered := *quote.Allowed
-	covered += sort.Search(in.Count-covered, func(more int) bool { return !in.coversOnArrival(q.price(covered+more+1, in.Present)) })
+	covered += sort.Search(in.Count-covered, func(more int) bool { return !q.coversOnArrival(q.price(covered+more+1, in.Present)) })
 	quote.Allowed = &covered
 	return quote
 }
 
-// coversOnArrival reports whether the nodes of a quote lack only quota that is back once they have booted.
-func (in ToQuoteNodes) coversOnArrival(q NodesQuote) bool {
-	return q.Reason == string(core.WaitingForBudget) && !q.Finish.To.IsZero() && !q.Finish.To.After(in.Now.Add(in.Boot))
+// coversOnArrival reports whether the nodes of a quote lack only quota that is back in time, by the guard's rule.
+func (q *nodesQuoting) coversOnArrival(quote NodesQuote) bool {
+	i := slices.IndexFunc(quote.Accounts, func(a v1alpha1.QuotedAccount) bool { return a.Account == string(quote.Binds) })
+	if i < 0 || quote.Reason != string(core.WaitingForBudget) || quote.Finish.To.IsZero() {
+		return false
+	}
+	window := ptr.Deref(quote.Accounts[i].Window, metav1.Duration{}).Duration
+	paysForDaemonSets := slices.ContainsFunc(q.bundle.Images[:q.daemonImages], func(image BundleImage) bool { return image.Account == quote.Binds })
+	return !quote.Finish.To.After(q.nodes.Now.Add(engine.LeadTime(q.nodes.Boot, window, paysForDaemonSets)))
 }
 
 // QuoteFirstNodes returns what it costs to replace the first step of the present nodes, the first two steps, and so on up

@@ -18,11 +18,20 @@ const (
 	mostBootTimes = 50
 )
 
-// BootTime is the shortest time that a pool took from a request for nodes until the first of them accepted pods. The shortest counts,
-// because a node that arrives ahead of its quota is throttled, whereas one that comes late costs seconds.
+// BootTime is the shortest time that a pool took from a request for nodes until the first of them accepted pods or used quota. The
+// shortest counts, because a node that arrives ahead of its quota is throttled, whereas one that comes late costs seconds.
 type BootTime struct {
 	Pool string        `json:"pool"` // its [Pool.Name]
 	Took time.Duration `json:"took"`
+}
+
+// LeadTime returns how long before the quota of an account nodes are requested. A boot is little to save in a long window, and
+// DaemonSets that start early are throttled. So nodes whose DaemonSets need that quota then wait until it is there.
+func LeadTime(boot, window time.Duration, paysForDaemonSets bool) time.Duration {
+	if paysForDaemonSets && window >= 10*longestBoot {
+		return 0
+	}
+	return boot
 }
 
 // bootTimes records how long nodes boot. boot_watch.go measures that.
@@ -30,8 +39,14 @@ type bootTimes struct {
 	took map[string]time.Duration // by the name of the pool
 	// requestedAt has the pools to which nodes are coming. The time is zero once the first has come, or if the request was not seen.
 	requestedAt map[core.PoolID]time.Time
-	opened      []*node // the nodes that have begun to accept pods since the last decision
+	arrived     []*node // the nodes that have begun to accept pods, or have used quota, since the last decision
 	seesChanges bool    // the first decision finds requests of any age
+}
+
+func (b *bootTimes) noteArrival(n *node) {
+	if len(b.requestedAt) > 0 {
+		b.arrived = append(b.arrived, n)
+	}
 }
 
 func (b *bootTimes) note(boot BootTime) {

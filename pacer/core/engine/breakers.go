@@ -138,7 +138,7 @@ func (b *breakers) hearImage(now time.Time, s ImageShape) {
 		}
 		last := p.failureOf(s.Image)
 		g := p.group.Get()
-		if last == nil || g == nil || (!g.revision.breaker.Closed() && !g.revision.unproven) {
+		if last == nil || g == nil || g.revision.isProvenBad() {
 			continue
 		}
 		f := PullFailed{Pod: p.id, Image: s.Image, Account: last.account, At: last.failedAt.Time(), Failure: failing.Failure}

@@ -399,9 +399,7 @@ func (c *cluster) observeSpare(now time.Time, s Spare) {
 	if s.Pods > 0 && n.openedAt.IsZero() {
 		n.openedAt = now
 		c.lastOpenedAt = now
-		if len(c.boots.requestedAt) > 0 {
-			c.boots.opened = append(c.boots.opened, n)
-		}
+		c.boots.noteArrival(n)
 	}
 }
 

@@ -63,7 +63,7 @@ func (t *turn) waveOf(c *candidate) wave {
 			c.targets.listed.AddAll(t.cluster.nodes.alive.Without(t.cluster.nodes.setOf(nodes)))
 		}
 	}
-	size = smallerLimit(size, g.ownWaves().Size)
+	size = core.SmallerLimit(size, g.ownWaves().Size)
 	switch {
 	case size <= 0:
 	case c.targets != nil:

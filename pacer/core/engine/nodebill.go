@@ -114,15 +114,11 @@ func (b *nodeBill) isCovered(t *turn, c *candidate, a *accountState, isFirst boo
 	return false
 }
 
-// leadTime returns how long before their quota the pods of a group ask for nodes. A boot is little to save in a long window, and
-// DaemonSets that start early are throttled. So nodes whose DaemonSets need that quota then wait until it is there.
+// leadTime returns how long before their quota the pods of a group ask for nodes.
 func (t *turn) leadTime(g *group, a *accountState) time.Duration {
 	growth := t.cluster.pools[g.Pool].Growth
 	isCharged := func(u ImageUse) bool { return slices.Contains(t.cluster.accountsOfNewNode(growth, &u), a.account.ID) }
-	if a.ledger.Window() >= 10*longestBoot && slices.ContainsFunc(growth.Bundle, isCharged) {
-		return 0
-	}
-	return t.cluster.bootTimeOf(g.Pool)
+	return LeadTime(t.cluster.bootTimeOf(g.Pool), a.ledger.Window(), slices.ContainsFunc(growth.Bundle, isCharged))
 }
 
 // addNodes adds the DaemonSets of the nodes that some pods need. The ledgers already count those of nodes that exist or are coming.

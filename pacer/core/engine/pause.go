@@ -16,7 +16,7 @@ import (
 // pauseIfProven pauses a revision whose image is shown to be at fault, and ends such a pause if something else is. It returns false if
 // the failure may say something about others.
 func (b *breakers) pauseIfProven(now time.Time, r *revision, f PullFailed, fault feedback.Fault, cause feedback.Cause) bool {
-	isProven := !r.breaker.Closed() && !r.unproven
+	isProven := r.isProvenBad()
 	switch {
 	case fault.HoldsRevision() && !isProven:
 		r.endPause(now) // the proof replaces the cause of a pause that had none
@@ -48,8 +48,8 @@ func (b *breakers) pauseIfFailing(now time.Time, a *account, p *pod, f PullFaile
 		r.allFailSince = time.Time{}
 	}
 	r.last = lastFailure{image: f.Image, account: a, cause: cause, throttled: f.Class == feedback.Throttled || f.Suspect}
-	switch isProven := !r.breaker.Closed() && !r.unproven; {
-	case isProven:
+	switch {
+	case r.isProvenBad():
 	case a != nil && (f.Suspect || (f.tellsOfAccount() && !a.breaker.Closed())):
 		r.endPause(now)
 	case !r.breaker.Closed():

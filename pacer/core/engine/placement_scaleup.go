@@ -33,7 +33,7 @@ func nextInLine(queues []*podQueue) *podQueue {
 		return cmp.Or(
 			cmp.Compare(b.candidate.group.Priority, a.candidate.group.Priority),
 			cmp.Compare(min(b.candidate.targets.plan.ZoneSkew, 1), min(a.candidate.targets.plan.ZoneSkew, 1)),
-			trueFirst(a.candidate.awaitsFirstPod(), b.candidate.awaitsFirstPod()),
+			core.TrueFirst(a.candidate.awaitsFirstPod(), b.candidate.awaitsFirstPod()),
 			cmp.Compare(b.podsForLastNode(pods), a.podsForLastNode(pods)),
 			smallestFirst(a.candidate, b.candidate),
 			cmp.Compare(a.created[0], b.created[0]),

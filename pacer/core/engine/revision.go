@@ -35,6 +35,9 @@ func (r *revision) triedPods() (pods int) {
 	return pods
 }
 
+// isProvenBad reports whether a revision is paused because its image is shown to be at fault.
+func (r *revision) isProvenBad() bool { return !r.breaker.Closed() && !r.unproven }
+
 func (r *revision) endPause(now time.Time) {
 	r.breaker.Close(now)
 	r.unproven = false

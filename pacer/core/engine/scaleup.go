@@ -175,7 +175,7 @@ func (t *turn) requestFirstNodes(line []*candidate, bill *nodeBill) {
 // other nodes, and the DaemonSets of both would use it up. A small one does so all the same, as it would otherwise wait for all of them.
 func markedFirst(line []*candidate) []*candidate {
 	return slices.SortedStableFunc(slices.Values(line), func(a, b *candidate) int {
-		return cmp.Or(cmp.Compare(b.group.goFirst, a.group.goFirst), trueFirst(a.group.marked > 0 || a.small, b.group.marked > 0 || b.small))
+		return cmp.Or(cmp.Compare(b.group.goFirst, a.group.goFirst), core.TrueFirst(a.group.marked > 0 || a.small, b.group.marked > 0 || b.small))
 	})
 }
 

@@ -235,7 +235,7 @@ func (s *scheduler) serve(q *namespaceQueue) {
 
 // compareInNamespace orders the candidates of one class and namespace.
 func compareInNamespace(a, b *candidate) int {
-	return cmp.Or(trueFirst(a.awaitsFirstPod(), b.awaitsFirstPod()), compareRanks(a, b))
+	return cmp.Or(core.TrueFirst(a.awaitsFirstPod(), b.awaitsFirstPod()), compareRanks(a, b))
 }
 
 // moveToItsPlace sorts a line of which only the first candidate is out of order.

@@ -1,5 +1,7 @@
 package engine
 
+import "github.com/pullpace/pace/pacer/core"
+
 // ownWaves returns the waves of a group's workload, if they apply now.
 func (g *Group) ownWaves() Waves {
 	if !g.RollsOut {
@@ -9,15 +11,7 @@ func (g *Group) ownWaves() Waves {
 }
 
 // WaveSize returns the smaller one of the wave sizes of a group's policy and workload, or 0 if neither has one.
-func (g *Group) WaveSize() int { return smallerLimit(g.Waves.Size, g.ownWaves().Size) }
-
-// smallerLimit is min for limits of which 0 means none.
-func smallerLimit(a, b int) int {
-	if a <= 0 || b <= 0 {
-		return max(a, b)
-	}
-	return min(a, b)
-}
+func (g *Group) WaveSize() int { return core.SmallerLimit(g.Waves.Size, g.ownWaves().Size) }
 
 func (g *Group) hasWaves() bool {
 	return g.WaveSize() > 0 || g.Waves.Canary > 0 || g.ownWaves().Canary > 0
