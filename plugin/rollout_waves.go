@@ -53,12 +53,14 @@ func (f *waveFlags) limit() bool { return f.size > 0 || f.canary > 0 }
 func (f *waveFlags) annotate(object metav1.Object) {
 	annotations := object.GetAnnotations()
 	for key, count := range f.given {
+		if count == 0 {
+			delete(annotations, key)
+			continue
+		}
 		if annotations == nil {
 			annotations = map[string]string{}
 		}
-		if annotations[key] = strconv.Itoa(int(count)); count == 0 {
-			delete(annotations, key)
-		}
+		annotations[key] = strconv.Itoa(int(count))
 	}
 	object.SetAnnotations(annotations)
 }

@@ -55,6 +55,16 @@ func TestStatusShowsTheScaleUpThatNeedsActionFirst(t *testing.T) {
 	}
 }
 
+func TestStatusShowsAScaleUpThatGoesOnBeforeOneThatIsOver(t *testing.T) {
+	t.Parallel()
+	b := growingBudget(3)
+	over := &b.Status.ScaleUps[3]
+	over.State, over.Waiting = "Finished", 0
+	h := newHarness(t, interceptor.Funcs{}, pacedCluster(b)...)
+	h.expect(h.run("status"), ExitOK, "pool general-0", "more pool")
+	h.expectNone("Finished")
+}
+
 // An older controller does not write the list, and an older CRD prunes it.
 func TestStatusShowsTheConditionIfTheListIsMissing(t *testing.T) {
 	t.Parallel()

@@ -46,3 +46,18 @@ func TestOnASmallTerminalThePolicyGivesWayToTheTree(t *testing.T) {
 		}
 	}
 }
+
+func TestALongPauseIsCutBetweenItsClauses(t *testing.T) {
+	t.Parallel()
+	pause := Pause{Message: "api:2: pulls fail (NotFound); Nobody has pushed it. Correct the name; pod shop/api-1: rpc error: code = NotFound"}
+	for limit, want := range map[int]string{
+		200: pause.Message + ".",
+		100: "api:2: pulls fail (NotFound); Nobody has pushed it. Correct the name.",
+		60:  "api:2: pulls fail (NotFound); Nobody has pushed it.",
+		20:  "api:2: pulls fail...",
+	} {
+		if got := pause.why(limit); got != want {
+			t.Errorf("in %d bytes: %q, want %q", limit, got, want)
+		}
+	}
+}

@@ -33,9 +33,13 @@ func (p *Pause) same(next *Pause) bool {
 	return p.Reason == next.Reason
 }
 
-// why returns the message as a sentence.
+// why returns as many whole clauses of the message as fit. The cause comes first in it, and the kubelet's words last.
 func (p Pause) why(limit int) string {
-	return strings.TrimSuffix(wording.Cut(p.Message, limit), ".") + "."
+	text := wording.Cut(p.Message, limit)
+	if end := max(strings.LastIndex(text, "; "), strings.LastIndex(text, ". ")); len(p.Message) > limit && end > 0 {
+		text = text[:end]
+	}
+	return asSentence(text)
 }
 
 // end says what ends the pause.

@@ -1,19 +1,26 @@
 package holds
 
 import (
+	"slices"
+
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/wording"
 	"github.com/pullpace/pace/plugin/view"
 )
 
-// ScaleUpsOf returns the scale-ups of all PullBudgets, first those that need action.
+// ScaleUpsOf returns the scale-ups of all PullBudgets: first those that go on, and among them those that need action.
 func ScaleUpsOf(budgets []v1alpha1.PullBudget) []view.ScaleUp {
 	var records []engine.ScaleUp
 	for i := range budgets {
 		records = append(records, budgets[i].ScaleUpRecords()...)
 	}
-	return view.Each(wording.SortedScaleUps(records), scaleUpView)
+	sorted := wording.SortedScaleUps(records)
+	slices.SortStableFunc(sorted, func(a, b engine.ScaleUp) int { // a short page must show the pools whose pods wait
+		return core.TrueFirst(a.State != engine.ScaleUpFinished, b.State != engine.ScaleUpFinished)
+	})
+	return view.Each(sorted, scaleUpView)
 }
 
 func scaleUpView(record engine.ScaleUp) view.ScaleUp {
