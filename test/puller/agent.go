@@ -105,7 +105,9 @@ func (a *Agent) addNode(ctx context.Context, n *corev1.Node) {
 
 // updateNode starts the network of a node when it first is Ready.
 func (a *Agent) updateNode(n *corev1.Node) {
-	isReady := func(c corev1.NodeCondition) bool { return c.Type == corev1.NodeReady && c.Status == corev1.ConditionTrue }
+	isReady := func(c corev1.NodeCondition) bool {
+		return c.Type == corev1.NodeReady && c.Status == corev1.ConditionTrue
+	}
 	a.mu.Lock()
 	m := a.machines[n.Name]
 	a.mu.Unlock()
