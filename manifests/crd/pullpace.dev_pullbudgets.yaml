@@ -1288,7 +1288,7 @@ spec:
                       type: string
                     took:
                       description: Took is the shortest time from a request for nodes
-                        until the first of them accepted pods or used quota.
+                        until the first of them accepted pods.
                       type: string
                   required:
                   - pool

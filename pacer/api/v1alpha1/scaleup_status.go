@@ -68,7 +68,7 @@ type BootTime struct {
 	// Pool is the name of the NodePool or node group.
 	// +kubebuilder:validation:MaxLength=253
 	Pool string `json:"pool"`
-	// Took is the shortest time from a request for nodes until the first of them accepted pods or used quota.
+	// Took is the shortest time from a request for nodes until the first of them accepted pods.
 	Took metav1.Duration `json:"took"`
 }
 

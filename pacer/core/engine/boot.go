@@ -18,8 +18,8 @@ const (
 	mostBootTimes = 50
 )
 
-// BootTime is the shortest time that a pool took from a request for nodes until the first of them accepted pods or used quota. The
-// shortest counts, because a node that arrives ahead of its quota is throttled, whereas one that comes late costs seconds.
+// BootTime is the shortest time that a pool took from a request for nodes until the first of them accepted pods. The shortest counts,
+// because a node that arrives ahead of its quota is throttled, whereas one that comes late costs seconds.
 type BootTime struct {
 	Pool string        `json:"pool"` // its [Pool.Name]
 	Took time.Duration `json:"took"`
@@ -39,14 +39,8 @@ type bootTimes struct {
 	took map[string]time.Duration // by the name of the pool
 	// requestedAt has the pools to which nodes are coming. The time is zero once the first has come, or if the request was not seen.
 	requestedAt map[core.PoolID]time.Time
-	arrived     []*node // the nodes that have begun to accept pods, or have used quota, since the last decision
+	opened      []*node // the nodes that have begun to accept pods since the last decision
 	seesChanges bool    // the first decision finds requests of any age
-}
-
-func (b *bootTimes) noteArrival(n *node) {
-	if len(b.requestedAt) > 0 {
-		b.arrived = append(b.arrived, n)
-	}
 }
 
 func (b *bootTimes) note(boot BootTime) {

@@ -39,36 +39,22 @@ func TestNodesAreRequestedOneBootBeforeTheirQuota(t *testing.T) {
 
 func TestABootIsMeasuredFromTheRequest(t *testing.T) {
 	t.Parallel()
-	const registers, ready = 10 * time.Second, 40 * time.Second
-	for name, tc := range map[string]struct {
-		early ImageUse // what a DaemonSet pulls when the node registers
-		want  time.Duration
-	}{
-		"no quota is used before the node is ready": {ImageUse{Image: "proxy"}, ready},
-		"a DaemonSet uses quota before that":        {hubUse("logs"), registers},
-	} {
-		m := scalingUp(100, 20, nil)
-		m.decide()
-		pool := m.engine.cluster.pools["all"].Pool
-		pool.Name, pool.Growth = "general", &Growth{Announced: true, Requested: 1}
-		m.observe(Event{Pool: &pool})
-		m.decide()
+	const boot = 40 * time.Second
+	m := scalingUp(100, 20, nil)
+	m.decide()
+	pool := m.engine.cluster.pools["all"].Pool
+	pool.Name, pool.Growth = "general", &Growth{Announced: true, Requested: 1}
+	m.observe(Event{Pool: &pool})
+	m.decide()
 
-		m.advance(registers)
-		pool.Nodes = []core.NodeID{"n0", "n1", "new"}
-		m.observe(Event{Node: &Node{ID: "new", Created: m.now}})
-		m.observe(Event{Pool: &pool})
-		m.observe(Event{Group: &Group{ID: "agent", Workload: "agent", Pool: "all", Pinned: true, Images: []ImageUse{tc.early}}})
-		m.observe(Event{Pod: &Pod{ID: "agent", Group: "agent", Phase: PodBound, Node: "new"}})
-		m.observe(Event{Pull: &PullSeen{Pod: "agent", Image: tc.early.Image}})
-		m.decide()
-
-		m.advance(ready - registers)
-		m.spare("new", 10)
-		m.decide()
-		if got, want := m.engine.Export().BootTimes, []BootTime{{Pool: "general", Took: tc.want}}; !slices.Equal(got, want) {
-			t.Errorf("%s: got %v, want %v", name, got, want)
-		}
+	m.advance(boot)
+	pool.Nodes = []core.NodeID{"n0", "n1", "new"}
+	m.observe(Event{Node: &Node{ID: "new", Created: m.now}})
+	m.observe(Event{Pool: &pool})
+	m.spare("new", 10)
+	m.decide()
+	if got, want := m.engine.Export().BootTimes, []BootTime{{Pool: "general", Took: boot}}; !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
 	}
 }
 

@@ -34,16 +34,16 @@ func (c *cluster) noteRequests(now time.Time) {
 	b.seesChanges = true
 }
 
-// noteBooted measures the pools whose first node has arrived since the last decision.
+// noteBooted measures the pools whose first node has begun to accept pods since the last decision.
 func (c *cluster) noteBooted(now time.Time) {
-	arrived := c.boots.arrived
-	c.boots.arrived = nil
+	opened := c.boots.opened
+	c.boots.opened = nil
 	for id, since := range c.boots.requestedAt {
 		// A request shows within seconds. A node that is much older than that belongs to an earlier one.
 		answers := func(n *node) bool {
 			return c.nodes.exists(n) && c.poolNodes(id).Has(n.index) && since.Sub(n.Created) < 10*time.Second
 		}
-		if !since.IsZero() && slices.ContainsFunc(arrived, answers) {
+		if !since.IsZero() && slices.ContainsFunc(opened, answers) {
 			c.boots.note(BootTime{Pool: c.pools[id].Name, Took: now.Sub(since)})
 			c.boots.requestedAt[id] = time.Time{}
 		}

@@ -399,7 +399,9 @@ func (c *cluster) observeSpare(now time.Time, s Spare) {
 	if s.Pods > 0 && n.openedAt.IsZero() {
 		n.openedAt = now
 		c.lastOpenedAt = now
-		c.boots.noteArrival(n)
+		if len(c.boots.requestedAt) > 0 {
+			c.boots.opened = append(c.boots.opened, n)
+		}
 	}
 }
 

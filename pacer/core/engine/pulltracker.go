@@ -312,9 +312,6 @@ func (t *pullTracker) observeSeen(now time.Time, seen PullSeen) {
 	if !seen.Ended {
 		if p.phase == PodBound && !slices.Contains(p.started, seen.Image) && (running == nil || !running.over) {
 			t.cluster.nodes.announce(now, n, p, seen.Image, payer, seen.Bytes)
-			if payer != nil && payer.ledger.Limit() > 0 { // a DaemonSet on the host's network pulls before its node is Ready
-				t.cluster.boots.noteArrival(n)
-			}
 		}
 		return
 	}
