@@ -102,6 +102,20 @@ func TestASearchTriesAFewNodesAndThenReturnsToTheFirst(t *testing.T) {
 	}
 }
 
+// The controller asks for the node before it takes the hold to its next state.
+func TestASearchStaysOnANodeThatHasJustStoppedFailing(t *testing.T) {
+	t.Parallel()
+	for seen, want := range map[PrePull]string{Failed: "b", Succeeded: "a", Running: "a", RateLimited: "a"} {
+		now := began.Add(ProbeEvery)
+		h := withProbe(held(Failed, 0), "").observe(now)
+		h.Facts.PrePull = seen
+		var search Search[string]
+		if got := search.Next(now, h, "a", func([]string, bool) (string, bool) { return "b", true }); got != want {
+			t.Errorf("pre-pull in state %d: the node is %s, want %s", seen, got, want)
+		}
+	}
+}
+
 func TestAFailedHoldWithoutAnotherPrePullEndsWhenTheRegistryRecovers(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {

@@ -22,7 +22,8 @@ type Search[N comparable] struct {
 // nothing, because Pace may run on the node that fails. If all nodes fail, the first gets the pull back: it was the best choice, and the
 // cause may be an outage, or a missing tag in a repository that probes cannot see.
 func (s *Search[N]) Next(now time.Time, h Hold, current N, best func(except []N, onlyWarm bool) (node N, found bool)) N {
-	if h.state != Failing || !h.Facts.Probed || now.Sub(h.seenAt) < ProbeEvery || now.Before(s.dueAt) {
+	stillFails := h.state == Failing && h.Facts.PrePull == Failed // the facts may be newer than the state
+	if !stillFails || !h.Facts.Probed || now.Sub(h.seenAt) < ProbeEvery || now.Before(s.dueAt) {
 		return current
 	}
 	s.failed = append(s.failed, current)
