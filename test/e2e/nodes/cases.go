@@ -126,7 +126,7 @@ func sharedCases() []stage.Case {
 	full := stage.Options{Limit: 100, Taken: 100, Window: 10 * time.Minute}
 	releasesAtOnce := &v1alpha1.PacePolicySpec{Mode: v1alpha1.Enforce, Placement: &v1alpha1.Placement{NewNodes: v1alpha1.FollowNever}}
 	return []stage.Case{
-		poolCase("scale-up", stage.Options{Window: window}, scaledUp, v1alpha1.Taint),
+		poolCase("scale-up", stage.Options{Window: window}, scaledUp, v1alpha1.Taint).Measured(),
 		poolCase("waves", stage.Options{Window: 20 * time.Second}, waves, v1alpha1.Taint).Nightly(),
 		poolCase("packed", stage.Options{Limit: 4, Window: 20 * time.Second}, packed, v1alpha1.Taint),
 		poolCase("scale-up-at-once", stage.Options{Window: controlWindow, Policy: releasesAtOnce}, askedAtOnce).Nightly(),
