@@ -125,8 +125,8 @@ func TestHistories(t *testing.T) {
 		})
 	}
 	t.Run("pods follow a deleted image", func(t *testing.T) {
-		// A node takes half of the pods at most, so two must have the image. Pace moves pods once their pulls have failed for about 150 s.
-		// The trait spreads the first two pods. The scheduler's default constraints do so only once its cache has their ReplicaSet.
+		// A node takes half of the pods at most, so two must have the image. Pace moves pods once their pulls have failed for about 90 s.
+		// match-label-keys spreads the first two pods. The scheduler's default constraints do so only once its cache has their ReplicaSet.
 		report := p.play(t, fixed{history: "rolling replicas=2 match-label-keys: delete-image scale=6 20m"}.trial(t))
 		if r := report.Result; report.Verdict() != play.Passed || r.Paced.Missed > r.Twin.Missed/4 {
 			t.Errorf("%s: with Pace %s, and without %s: %v\n%s", report.Verdict(), r.Paced, r.Twin, report.Err, report.Trace)

@@ -37,7 +37,7 @@ func scaledUp(ctx context.Context, s *scene, r *suite.Report) error {
 }
 
 // checkNearBound judges when the last pull came, after the time for booting nodes is taken off. A busy machine delays each wave
-// by seconds, so only a whole window that went unused is an error.
+// by seconds, so nearBound fails only the benchmark. The test fails if a whole window went unused.
 func (s *scene) checkNearBound(ctx context.Context, r *suite.Report) error {
 	booted, err := s.bootingTime(ctx)
 	if err != nil {
