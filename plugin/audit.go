@@ -18,21 +18,21 @@ func newAudit(s *cli.Session) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "audit",
 		Short: "List images in use that can no longer be pulled",
-		Long: "List the images of running pods, CronJobs and workloads without replicas that can no longer\n" +
-			"be pulled, for example because the tag was deleted. These images are lost when the nodes that\n" +
-			"have them are replaced, so run this command before a node upgrade. It works without Pace\n" +
-			"installed, and asks each registry from this machine with HEAD requests.\n\n" +
+		Long: "List the images that pods and workloads want, and that can no longer be pulled, for example\n" +
+			"because the tag was deleted. These images are lost when the nodes that have them are replaced,\n" +
+			"so run this command before a node upgrade. It works without Pace installed, asks each registry\n" +
+			"from this machine, and uses no pull quota for that.\n\n" +
 			"With --from-nodes, it also checks each image as the nodes would pull it, which covers private\n" +
 			"images and revoked credentials. For each image and set of credentials, it creates a pod that\n" +
 			"runs nothing, on a node that has the image. The pods are deleted even if you interrupt the\n" +
 			"command. On CRI-O, each of these checks uses quota, and the command first says how much.\n\n" +
 			"Exit codes:\n" +
-			"  0  Every image can be pulled.\n" +
+			"  0  Every image was checked, and none is lost.\n" +
 			"  1  An error occurred.\n" +
 			"  2  The command line is invalid.\n" +
 			"  3  Some images cannot be pulled.\n" +
 			"  4  The command was interrupted.\n" +
-			"  5  Some images could not be checked or exist only on nodes, and all others can be pulled.",
+			"  5  No image is lost, but some images or tags could not be checked, or exist only on nodes.",
 		Example: s.Examples(
 			"# Check all namespaces",
 			"audit -A",
@@ -59,7 +59,7 @@ func newAudit(s *cli.Session) *cobra.Command {
 				return err
 			}
 			err = cli.Show(s, out, model, view.AuditPage)
-			open := len(model.Unsure) + len(model.OnlyOnNodes) + len(model.Unknown)
+			open := len(model.Unsure) + len(model.OnlyOnNodes) + len(model.TagsUnchecked) + len(model.Unknown)
 			return cli.ExitIf(cli.ExitIf(err, len(model.Images) > 0, cli.ExitHold), open > 0, cli.ExitUnknown)
 		}),
 	}

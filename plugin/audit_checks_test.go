@@ -38,6 +38,8 @@ type auditWorld struct {
 	// admit, if set, changes or rejects a new pod as a webhook would. kubelet, if set, replaces the answer of a node.
 	admit   func(*corev1.Pod) error
 	kubelet func(*corev1.Pod)
+	// serve, if set, may answer a request in place of the registry.
+	serve func(*httptest.ResponseRecorder, *http.Request) bool
 
 	mu          sync.Mutex
 	requests    []string
@@ -63,6 +65,7 @@ func (w *auditWorld) RoundTrip(r *http.Request) (*http.Response, error) {
 		answer.Header().Set("RateLimit-Remaining", fmt.Sprint(w.remaining, ";w=3600"))
 	}
 	switch {
+	case w.serve != nil && w.serve(answer, r):
 	case strings.HasPrefix(r.URL.Host, "dead."):
 		return nil, errors.New("connection refused")
 	case r.URL.Host == "front.test": // as registry.k8s.io
@@ -204,7 +207,7 @@ func stateOf(a view.Audit) string {
 
 func TestAuditWithNothingInstalled(t *testing.T) {
 	t.Parallel()
-	codes := map[string]int{"fine": ExitOK, "digest": ExitOK, "unsure": ExitUnknown, "local": ExitUnknown, "NotFound": ExitHold, "Auth": ExitHold}
+	codes := map[string]int{"fine": ExitOK, "digest": ExitUnknown, "unsure": ExitUnknown, "local": ExitUnknown, "NotFound": ExitHold, "Auth": ExitHold}
 	never := func(p *corev1.Pod) { p.Spec.Containers[0].ImagePullPolicy = corev1.PullNever }
 	imported := func(p *corev1.Pod) { p.Status.ContainerStatuses[0].ImageID = digestFor("config") }
 	besideSpegel := func(p *corev1.Pod) { p.Spec.NodeName = "peer" }
@@ -246,7 +249,7 @@ func TestAuditWithNothingInstalled(t *testing.T) {
 			w := &auditWorld{}
 			h := w.cluster(t, node("n1", 0), peer, pod)
 			if tc.loggedIn {
-				h.env.RegistryLogin = func(string) (string, string) { return "me", "mine" }
+				h.env.RegistryLogin = myLogin
 			}
 			if got := stateOf(h.audit(codes[tc.fromHere])); got != tc.fromHere || len(w.pods) > 0 {
 				t.Errorf("without the flag: %s and %d pods, want %s and none", got, len(w.pods), tc.fromHere)
@@ -484,5 +487,7 @@ func TestAuditAllowsForAKubeletThatHasNotFetchedTheSecretYet(t *testing.T) {
 			failPull(p, "pull access denied, repository does not exist or may require authorization: server message: insufficient_scope: authorization failed")
 		}
 	}
-	w.cluster(t, lastRun, job).audit(ExitOK, "--from-nodes")
+	h := w.cluster(t, lastRun, job)
+	h.env.RegistryLogin = myLogin
+	h.audit(ExitOK, "--from-nodes")
 }

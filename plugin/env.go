@@ -21,6 +21,7 @@ import (
 	"sigs.k8s.io/kustomize/kyaml/filesys"
 
 	"github.com/pullpace/pace/internal/input"
+	"github.com/pullpace/pace/internal/registries"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/cli"
 	"github.com/pullpace/pace/plugin/internal/manifest"
@@ -90,6 +91,9 @@ func registryLogin(host string) (user, password string) {
 	login, err := authenticator.Authorization()
 	if err != nil {
 		return "", ""
+	}
+	if user := registries.Of(host).Token.User; user != "" && login.IdentityToken != "" {
+		return user, login.IdentityToken
 	}
 	return login.Username, login.Password
 }

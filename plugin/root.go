@@ -15,6 +15,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/go-logr/logr"
 	"github.com/spf13/cobra"
 
 	"github.com/pullpace/pace/plugin/internal/cli"
@@ -37,7 +38,8 @@ func Main(ctx context.Context, env Env) int {
 	s := cli.NewSession(env)
 	root := rootCommand(s)
 	root.SetArgs(env.Args[min(len(env.Args), 1):])
-	err := root.ExecuteContext(ctx)
+	// Code that the controller shares would otherwise print a stack trace for the missing logger.
+	err := root.ExecuteContext(logr.NewContext(ctx, logr.Discard()))
 	if err == nil {
 		return ExitOK
 	}

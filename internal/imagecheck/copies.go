@@ -22,12 +22,12 @@ func (in *Inventory) addCopy(use *Use, pod *corev1.Pod) {
 	digest, imported := in.digestOn(pod, use.Key.Image)
 	use.Imported = use.Imported || imported
 	if digest != "" && pod.DeletionTimestamp == nil {
-		in.offer(use, in.copyOf(pod, digest))
+		in.offer(use, in.copyOf(pod, use.Key.Image, digest))
 	}
 }
 
-func (in *Inventory) copyOf(pod *corev1.Pod, digest core.Image) Copy {
-	requester := requesterOf(pod.Namespace, &pod.Spec)
+func (in *Inventory) copyOf(pod *corev1.Pod, image, digest core.Image) Copy {
+	requester := in.requesterLike(pod, image)
 	requester.Owner = &metav1.OwnerReference{APIVersion: "v1", Kind: "Pod", Name: pod.Name, UID: pod.UID, Controller: new(true)}
 	return Copy{Node: pod.Spec.NodeName, Digest: digest, MayAsk: in.MayAsk == nil || in.MayAsk(pod), Requester: requester}
 }
@@ -51,6 +51,9 @@ func (in *Inventory) offer(use *Use, c Copy) {
 	if cannotRun || slices.ContainsFunc(use.Copies, func(known Copy) bool { return known.Node == c.Node }) {
 		return
 	}
+	if !isPinned(use.Key.Image) {
+		c.OtherDigests = otherDigests(n, c.Digest)
+	}
 	c.UsesQuota = strings.HasPrefix(in.Runtime(c.Node), "cri-o://")
 	switch {
 	case len(use.Copies) == 0 || c.rank() < use.Copies[0].rank():
@@ -67,7 +70,7 @@ func (in *Inventory) noteFinished(pod *corev1.Pod) {
 			continue
 		}
 		if digest, _ := in.digestOn(pod, image); digest != "" {
-			in.finished[image] = append(in.finished[image], in.copyOf(pod, digest))
+			in.finished[image] = append(in.finished[image], in.copyOf(pod, image, digest))
 		}
 	}
 }
@@ -144,6 +147,39 @@ func digestAmong(names []string, image core.Image) core.Image {
 	for _, name := range names {
 		if named, _, ok := inspect.NormalImage(name); ok && isPinned(named) && inspect.RepositoryOf(named) == inspect.RepositoryOf(image) {
 			return named
+		}
+	}
+	return ""
+}
+
+// maxOtherDigests bounds the checks of an image that was rebuilt many times without a change.
+const maxOtherDigests = 5
+
+// otherDigests returns the further digests of the same repository under which a node lists an image.
+func otherDigests(n *corev1.Node, digest core.Image) (others []core.Image) {
+	if n == nil {
+		return nil
+	}
+	for _, listed := range n.Status.Images {
+		if !slices.Contains(listed.Names, string(digest)) {
+			continue
+		}
+		for _, name := range listed.Names {
+			if other := digestAmong([]string{name}, digest); other != "" && other != digest && len(others) < maxOtherDigests {
+				others = append(others, other)
+			}
+		}
+	}
+	return others
+}
+
+// repositoryAsWritten returns the repository of an image as some pods spell it, if they name its registry. A kubelet matches pull
+// secrets by that host, so one for registry-1.docker.io does not apply to docker.io.
+func repositoryAsWritten(spec *corev1.PodSpec, image core.Image) string {
+	for _, c := range inspect.ImageUsers(spec) {
+		host, _, hasPath := strings.Cut(c.Image, "/")
+		if named, _, _ := inspect.NormalImage(c.Image); named == image && hasPath && strings.ContainsAny(host, ".:") {
+			return inspect.RepositoryOf(core.Image(c.Image))
 		}
 	}
 	return ""

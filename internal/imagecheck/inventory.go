@@ -12,12 +12,12 @@ import (
 	"strings"
 	"time"
 
-	appsv1 "k8s.io/api/apps/v1"
-	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/sets"
-	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/pullpace/pace/pacer/core/feedback"
 
 	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/kube/workload"
@@ -28,6 +28,8 @@ import (
 type Key struct {
 	Image       core.Image
 	Credentials Credentials
+	// ByAdmission says that the pull secrets are not in the template. New pods get those that their ServiceAccount has by then.
+	ByAdmission bool
 	// Never says that the imagePullPolicy is Never.
 	Never bool
 }
@@ -49,11 +51,17 @@ type Use struct {
 	Nodes sets.Set[string]
 	// Copies has a few of those that can run a pod.
 	Copies []Copy
-	// Since is when the oldest running pod was created. It is zero if no pod runs.
+	// Since is when the oldest pod was created. It is zero without pods.
 	Since time.Time
+	// Failing is how many pods fail to pull the image now.
+	Failing int
 
-	// idle is the template of a workload that runs no pod, if no running pod has this image and these credentials.
+	// idle is a pod that waits, or the template of a workload, if no running pod has this image and these credentials.
 	idle *Requester
+	// failing is the worst that one of those pods has met.
+	failing NodeAnswer
+	// platforms has those of the nodes on which any pod of the image may run.
+	platforms sets.Set[string]
 }
 
 // Runs reports whether a pod runs the image with these credentials.
@@ -65,6 +73,10 @@ type Requester struct {
 	ServiceAccount string
 	PullSecrets    []corev1.LocalObjectReference
 	Tolerations    []corev1.Toleration
+	// Repository is that of the image as the workload spells it, or is empty.
+	Repository string
+	// Labels are those of its pods, which a policy may demand of every pod.
+	Labels map[string]string
 	// Owner is a pod of the workload, or nil.
 	Owner *metav1.OwnerReference
 }
@@ -74,6 +86,8 @@ type Copy struct {
 	Node string
 	// Digest is the image's reference by digest.
 	Digest core.Image
+	// OtherDigests lead to the same image.
+	OtherDigests []core.Image
 	// UsesQuota says that the node's runtime fetches the manifest even though it has the image.
 	UsesQuota bool
 	// HasPeers says that other nodes may answer in place of the registry.
@@ -86,13 +100,18 @@ type Copy struct {
 // maxCopies is how many nodes are tried for one check. A node may be full, or leave meanwhile.
 const maxCopies = 3
 
-// Inventory collects what a cluster needs from registries. Add all pods before the first workload.
+// Inventory collects what a cluster needs from registries. Add all workloads before the first pod.
 type Inventory struct {
 	// MayAsk reports whether a check may create a pod that this one owns. If it is nil, any pod may be created, even without an owner.
 	MayAsk func(*corev1.Pod) bool
 
 	nodes map[string]*corev1.Node
 	uses  map[Key]*Use
+	// platforms has the labels of each operating system and architecture among the nodes, and wanted those that each image needs.
+	platforms map[string]labels.Set
+	wanted    map[core.Image]sets.Set[string]
+	// withoutSecrets has the workloads whose templates name no pull secret.
+	withoutSecrets sets.Set[workload.Owner]
 	// finished has the copies that finished pods have left. A kubelet keeps an image for as long as a container of it exists.
 	finished  map[core.Image][]Copy
 	withPeers sets.Set[string]
@@ -106,9 +125,13 @@ func NewInventory(nodes []corev1.Node) *Inventory {
 	in := &Inventory{
 		nodes: map[string]*corev1.Node{}, uses: map[Key]*Use{}, finished: map[core.Image][]Copy{},
 		withPeers: sets.New[string](), runtimes: map[string]string{},
+		platforms: map[string]labels.Set{}, wanted: map[core.Image]sets.Set[string]{}, withoutSecrets: sets.New[workload.Owner](),
 	}
 	for i := range nodes {
 		in.nodes[nodes[i].Name] = &nodes[i]
+		if os, arch := nodes[i].Labels[corev1.LabelOSStable], nodes[i].Labels[corev1.LabelArchStable]; os != "" && arch != "" {
+			in.platforms[os+"/"+arch] = labels.Set{corev1.LabelOSStable: os, corev1.LabelArchStable: arch}
+		}
 		if inspect.HasEmbeddedMirror(&nodes[i]) {
 			in.withPeers.Insert(nodes[i].Name)
 		}
@@ -116,38 +139,49 @@ func NewInventory(nodes []corev1.Node) *Inventory {
 	return in
 }
 
-// AddPod adds the images of a running pod, and returns their uses. Of a finished pod, it only notes where its images are.
+// AddPod adds the images of a pod that runs or waits to, and returns their uses. Of a finished pod, it only notes where its images are.
 func (in *Inventory) AddPod(pod *corev1.Pod) []*Use {
 	if inspect.ChecksImage(pod) {
 		in.checkPods = append(in.checkPods, metav1.ObjectMeta{Namespace: pod.Namespace, Name: pod.Name, CreationTimestamp: pod.CreationTimestamp})
 		return nil
 	}
 	runs := pod.Status.Phase == corev1.PodRunning
-	if inspect.OnlyPulls(pod) || !runs && !inspect.Finished(pod) {
+	if inspect.OnlyPulls(pod) || !runs && !inspect.Finished(pod) && pod.DeletionTimestamp != nil {
 		return nil
 	}
 	in.noteRuntime(pod)
-	if !runs {
+	if inspect.Finished(pod) {
 		in.noteFinished(pod)
 		return nil
 	}
-	if inspect.RunsSpegel(&pod.Spec) {
+	if runs && inspect.RunsSpegel(&pod.Spec) {
 		in.withPeers.Insert(pod.Spec.NodeName)
 	}
-	credentials := CredentialsOf(pod)
+	key := Key{Credentials: CredentialsOf(pod), ByAdmission: in.hasSecretsByAdmission(pod)}
+	failures := inspect.Failing(pod)
 	var uses []*Use
-	for _, pull := range inspect.Pulls(&pod.Spec) {
-		use := in.use(Key{Image: pull.Image, Credentials: credentials}, pull, &pod.Spec, nil)
-		use.ShortName = use.ShortName || refusesShortNames(in.Runtime(pod.Spec.NodeName)) && namedWithoutRegistry(&pod.Spec, pull.Image)
-		in.addCopy(use, pod)
+	for _, pull := range slices.Concat(inspect.Pulls(&pod.Spec), inspect.Preloaded(&pod.Spec)) {
+		key.Image = pull.Image
+		use := in.use(key, pull, &pod.Spec)
 		uses = append(uses, use)
-	}
-	for _, pull := range inspect.Preloaded(&pod.Spec) {
-		uses = append(uses, in.use(Key{Image: pull.Image, Never: true}, pull, &pod.Spec, nil))
+		isOfImage := func(f inspect.PullFailure) bool { return f.Image == pull.Image }
+		if i := slices.IndexFunc(failures, isOfImage); i >= 0 {
+			use.noteFailure(pod.Spec.NodeName, failures[i])
+		}
+		if !runs {
+			use.waitsWith(func() Requester { return in.requesterLike(pod, pull.Image) })
+			continue
+		}
+		use.idle = nil
+		use.Nodes.Insert(pod.Spec.NodeName)
+		if !use.Key.Never {
+			use.Always = use.Always || pull.Always
+			use.ShortName = use.ShortName || refusesShortNames(in.Runtime(pod.Spec.NodeName)) && namedWithoutRegistry(&pod.Spec, pull.Image)
+			in.addCopy(use, pod)
+		}
 	}
 	for _, use := range uses {
 		use.Workloads.Insert(workload.OwnerOf(pod))
-		use.Nodes.Insert(pod.Spec.NodeName)
 		if use.Since.IsZero() || pod.CreationTimestamp.Time.Before(use.Since) {
 			use.Since = pod.CreationTimestamp.Time
 		}
@@ -155,72 +189,62 @@ func (in *Inventory) AddPod(pod *corev1.Pod) []*Use {
 	return uses
 }
 
-// IdleKind is a kind of workload that may run no pod.
-type IdleKind struct {
-	Plural string
-	// List is empty.
-	List client.ObjectList
-}
-
-// IdleKinds returns the kinds that [IdleTemplate] knows.
-func IdleKinds() []IdleKind {
-	return []IdleKind{
-		{Plural: "Deployments", List: &appsv1.DeploymentList{}},
-		{Plural: "StatefulSets", List: &appsv1.StatefulSetList{}},
-		{Plural: "CronJobs", List: &batchv1.CronJobList{}},
+// waitsWith says who would ask for an image, unless a pod runs it or another has said so.
+func (u *Use) waitsWith(requester func() Requester) {
+	if len(u.Nodes) == 0 && u.idle == nil {
+		u.idle = new(requester())
 	}
 }
 
-// IdleTemplate returns the template of a workload whose images no running pod needs to show: a CronJob, or a workload that wants
-// no pods. It returns nil for all others. Their pods tell more, because admission may rewrite images.
-func IdleTemplate(object client.Object) (*corev1.PodTemplateSpec, workload.Owner) {
-	owner := workload.Owner{Namespace: object.GetNamespace(), Name: object.GetName()}
-	if cronJob, ok := object.(*batchv1.CronJob); ok {
-		owner.Kind = workload.CronJobKind
-		return &cronJob.Spec.JobTemplate.Spec.Template, owner
+func (u *Use) noteFailure(node string, f inspect.PullFailure) {
+	u.Failing++
+	if f.Unproven {
+		f.Class = feedback.Unknown
 	}
-	template, pods := workload.TemplateOf(object)
-	if template == nil || pods > 0 {
-		return nil, owner
+	if u.failing.Failure == "" {
+		u.failing = failedOn(node, f)
 	}
-	owner.Kind = workload.KindName(object)
-	return template, owner
 }
 
-// AddIdle adds the images of an [IdleTemplate], and returns their uses.
-func (in *Inventory) AddIdle(template *corev1.PodTemplateSpec, owner workload.Owner) []*Use {
-	spec := &template.Spec
-	requester := requesterOf(owner.Namespace, spec)
-	var uses []*Use
-	for _, pull := range inspect.Pulls(spec) {
-		uses = append(uses, in.use(Key{Image: pull.Image, Credentials: templateCredentials(owner.Namespace, spec)}, pull, spec, &requester))
-	}
-	for _, pull := range inspect.Preloaded(spec) {
-		uses = append(uses, in.use(Key{Image: pull.Image, Never: true}, pull, spec, &requester))
-	}
-	for _, use := range uses {
-		use.Workloads.Insert(owner)
-	}
-	return uses
+func (in *Inventory) hasSecretsByAdmission(pod *corev1.Pod) bool {
+	return len(pod.Spec.ImagePullSecrets) > 0 && in.withoutSecrets.Has(workload.OwnerOf(pod))
 }
 
-func (in *Inventory) use(key Key, pull inspect.Pull, spec *corev1.PodSpec, idle *Requester) *Use {
-	use := in.uses[key]
-	if use == nil {
-		use = &Use{
-			Key: key, Host: pull.Host, HasPullSecrets: len(spec.ImagePullSecrets) > 0,
-			Workloads: sets.New[workload.Owner](), Nodes: sets.New[string](), idle: idle,
+// requesterLike returns what the next pod of a pod's workload pulls an image with.
+func (in *Inventory) requesterLike(pod *corev1.Pod, image core.Image) Requester {
+	r := requesterOf(pod.Namespace, pod.Labels, &pod.Spec, image)
+	if in.hasSecretsByAdmission(pod) {
+		r.PullSecrets = nil
+	}
+	return r
+}
+
+// use returns the use of an image, which is new unless it has that key. An image that is never pulled needs no credentials.
+func (in *Inventory) use(key Key, pull inspect.Pull, spec *corev1.PodSpec) *Use {
+	if slices.ContainsFunc(inspect.Preloaded(spec), func(p inspect.Pull) bool { return p.Image == pull.Image }) {
+		key = Key{Image: pull.Image, Never: true}
+	}
+	if in.wanted[pull.Image] == nil {
+		in.wanted[pull.Image] = sets.New[string]()
+	}
+	for name, ofNodes := range in.platforms {
+		if !labels.Conflicts(spec.NodeSelector, ofNodes) {
+			in.wanted[pull.Image].Insert(name)
 		}
-		in.uses[key] = use
 	}
-	use.Always = use.Always || pull.Always && idle == nil
-	return use
+	if in.uses[key] == nil {
+		in.uses[key] = &Use{
+			Key: key, Host: pull.Host, HasPullSecrets: len(spec.ImagePullSecrets) > 0,
+			Workloads: sets.New[workload.Owner](), Nodes: sets.New[string](), platforms: in.wanted[pull.Image],
+		}
+	}
+	return in.uses[key]
 }
 
 // Uses returns all uses, in the order of their images. Call it once, after all pods and workloads are added.
 func (in *Inventory) Uses() []*Use {
 	uses := slices.SortedFunc(maps.Values(in.uses), func(a, b *Use) int {
-		return cmp.Or(cmp.Compare(a.Key.Image, b.Key.Image), cmp.Compare(a.Key.Credentials, b.Key.Credentials))
+		return cmp.Or(cmp.Compare(a.Key.Image, b.Key.Image), cmp.Compare(a.Key.Credentials, b.Key.Credentials), a.Since.Compare(b.Since))
 	})
 	in.findIdleCopies(uses)
 	for _, use := range uses {
@@ -267,6 +291,9 @@ func (in *Inventory) Schema1() Schema1 {
 	return all
 }
 
-func requesterOf(namespace string, spec *corev1.PodSpec) Requester {
-	return Requester{Namespace: namespace, ServiceAccount: spec.ServiceAccountName, PullSecrets: spec.ImagePullSecrets, Tolerations: spec.Tolerations}
+func requesterOf(namespace string, podLabels map[string]string, spec *corev1.PodSpec, image core.Image) Requester {
+	return Requester{
+		Namespace: namespace, ServiceAccount: spec.ServiceAccountName, PullSecrets: spec.ImagePullSecrets, Tolerations: spec.Tolerations,
+		Repository: repositoryAsWritten(spec, image), Labels: podLabels,
+	}
 }

@@ -1,11 +1,16 @@
 package imagecheck
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
+
+	"github.com/pullpace/pace/internal/kube/workload"
+	"github.com/pullpace/pace/internal/refusal"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -65,7 +70,11 @@ type Nodes struct {
 // then run another image.
 func checkPod(c Copy) *corev1.Pod {
 	r := c.Requester
-	pod := pullpod.For(&corev1.PodSpec{ServiceAccountName: r.ServiceAccount, ImagePullSecrets: r.PullSecrets, Tolerations: r.Tolerations}, c.Node, []string{string(c.Digest)})
+	image := string(c.Digest)
+	if r.Repository != "" {
+		image = r.Repository + image[strings.Index(image, "@"):]
+	}
+	pod := pullpod.For(&corev1.PodSpec{ServiceAccountName: r.ServiceAccount, ImagePullSecrets: r.PullSecrets, Tolerations: r.Tolerations}, c.Node, []string{image})
 	pod.Namespace = r.Namespace
 	pod.Name = inspect.CheckPodPrefix + rand.String(10)
 	pod.Labels[v1alpha1.LabelPullsFirst] = inspect.CheckValue
@@ -88,6 +97,13 @@ func (n Nodes) ask(ctx context.Context, use *Use) (answer NodeAnswer, err error)
 		if answer.mayLackSecret && !use.Runs() && err == nil {
 			answer, err = n.askOne(ctx, c)
 		}
+		// A node names any one of the digests under which it has pulled an image, and a cleanup may have deleted just that one.
+		for _, other := range c.OtherDigests {
+			if answer.Failure == feedback.NotFound && err == nil {
+				c.Digest = other
+				answer, err = n.askOne(ctx, c)
+			}
+		}
 		answer.Digest = c.Digest
 		answer.HasPeers = c.HasPeers
 		if !answer.mayTryNext || err != nil || ctx.Err() != nil {
@@ -98,9 +114,7 @@ func (n Nodes) ask(ctx context.Context, use *Use) (answer NodeAnswer, err error)
 }
 
 func (n Nodes) askOne(ctx context.Context, c Copy) (answer NodeAnswer, left error) {
-	pod := checkPod(c)
-	// A dry run shows whether admission would make the pod run something, or pull another image.
-	admitted, err := pullpod.CreateUrgent(ctx, client.NewDryRunClient(n.Client), pod)
+	pod, admitted, err := n.admissible(ctx, c)
 	if err != nil {
 		return notCreated(err), nil
 	}
@@ -119,6 +133,24 @@ func (n Nodes) askOne(ctx context.Context, c Copy) (answer NodeAnswer, left erro
 		return notCreated(err), nil
 	}
 	return n.await(ctx, client.ObjectKeyFromObject(pod), c.Node), nil
+}
+
+// admissible returns a check pod in the plainest form that its namespace accepts, and what admission makes of it. A dry run shows
+// whether admission would make the pod run something, or pull another image.
+func (n Nodes) admissible(ctx context.Context, c Copy) (pod, admitted *corev1.Pod, rejection error) {
+	plain, dryRun := checkPod(c), client.NewDryRunClient(n.Client)
+	labels := func() []map[string]string {
+		return workload.LabelsForPullPods(ctx, n.Live, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: plain.Namespace, Labels: c.Requester.Labels}}, nil)
+	}
+	for form := range pullpod.Forms(labels) {
+		pod = form.Apply(plain)
+		admitted, err := pullpod.CreateUrgent(ctx, dryRun, pod)
+		if !refusal.IsFinal(err) {
+			return pod, admitted, err
+		}
+		rejection = cmp.Or(rejection, err)
+	}
+	return nil, nil, rejection
 }
 
 func notCreated(err error) NodeAnswer {
@@ -166,7 +198,7 @@ func (n Nodes) await(ctx context.Context, key client.ObjectKey, node string) Nod
 
 func failedOn(node string, f inspect.PullFailure) NodeAnswer {
 	switch f.Class {
-	case feedback.NotFound, feedback.Auth, feedback.NoLogin, feedback.Retired, feedback.Payment, feedback.Incomplete, feedback.OldImage:
+	case feedback.NotFound, feedback.Auth, feedback.NoLogin, feedback.Retired, feedback.Payment, feedback.Incomplete, feedback.OldImage, feedback.Policy:
 		denied := f.Class == feedback.Auth || f.Class == feedback.NoLogin
 		return NodeAnswer{Failure: f.Class, mayLackSecret: denied && !f.LoginRefused}
 	}

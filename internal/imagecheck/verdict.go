@@ -58,10 +58,26 @@ func Judge(use *Use, e Evidence) Verdict {
 		return Verdict{State: OnlyOnNodes, Why: "only nodes have it: its imagePullPolicy is Never"}
 	}
 	verdict := judgeAnswers(use, e)
+	if verdict.State != Lost && use.failing != (NodeAnswer{}) {
+		return judgeFailing(use, e)
+	}
 	if verdict.State < Unsure && use.ShortName {
 		return unsure("its name has no registry, which CRI-O rejects if registries.conf lists several search registries and no alias")
 	}
 	return verdict
+}
+
+// judgeFailing judges an image that a pod fails to pull, by its tag and with its own credentials. Its kubelet tries again only after
+// a back-off, so the image may be back.
+func judgeFailing(use *Use, e Evidence) Verdict {
+	failure := use.failing.Failure
+	switch isDenied := failure == feedback.Auth || failure == feedback.NoLogin; {
+	case failure == "":
+		return unsure(use.failing.Why)
+	case isDenied && e.Node.Pulled, !isDenied && e.Registry.Reply == Serves:
+		return unsure("a check has found it, but a pod still fails to pull it: " + failure.Info().Text)
+	}
+	return Verdict{State: Lost, Cause: failure}
 }
 
 func judgeAnswers(use *Use, e Evidence) Verdict {
@@ -107,6 +123,12 @@ func judgeRegistry(use *Use, e Evidence) Verdict {
 	switch reply := e.Registry.Reply; {
 	case reply == TagMissing:
 		return Verdict{State: Lost, Cause: feedback.NotFound, ForAll: true}
+	case reply == Blocked:
+		return Verdict{State: Lost, Cause: feedback.Policy, ForAll: true}
+	case reply == PlatformMissing:
+		return Verdict{State: Lost, Cause: feedback.Incomplete, ForAll: true}
+	case reply == OtherPlatforms:
+		return Verdict{State: Lost, Cause: feedback.WrongPlatform, ForAll: true}
 	case reply == Obsolete && !e.Schema1.Now:
 		return Verdict{State: Lost, Cause: feedback.OldImage, ForAll: true}
 	case reply == Obsolete && !e.Schema1.Next:

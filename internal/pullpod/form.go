@@ -2,6 +2,7 @@ package pullpod
 
 import (
 	"cmp"
+	"iter"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
@@ -77,4 +78,20 @@ func Unselected(own map[string]string, selectors []labels.Selector) map[string]s
 		}
 	}
 	return out
+}
+
+// Forms yields the forms to try, the plainest first. Most namespaces accept that one, so podLabels is called only after it.
+func Forms(podLabels func() []map[string]string) iter.Seq[Form] {
+	return func(yield func(Form) bool) {
+		if !yield(Form{}) {
+			return
+		}
+		for _, set := range podLabels() {
+			for _, scheduled := range []bool{false, true} {
+				if !yield(Form{Conforms: true, Labels: set, Scheduled: scheduled}) {
+					return
+				}
+			}
+		}
+	}
 }

@@ -133,7 +133,7 @@ var profiles = []Profile{{
 	Pattern:       regexp.MustCompile(`\.` + acrDomains + `$`),
 	Storage:       regexp.MustCompile(`\.(?:data\.` + acrDomains + `|blob\.core\.(?:windows\.net|chinacloudapi\.cn|cloudapi\.de|usgovcloudapi\.net))$`),
 	NodeIdentity:  "that the kubelet's identity has the AcrPull role (`az aks check-acr`)",
-	Token:         Token{Command: "az acr login --expose-token", Lifetime: 3 * time.Hour, Lasting: "a service principal or a repository-scoped token", Provider: "acr-credential-provider"},
+	Token:         Token{Command: "az acr login --expose-token", Lifetime: 3 * time.Hour, Lasting: "a service principal or a repository-scoped token", Provider: "acr-credential-provider", User: "00000000-0000-0000-0000-000000000000"},
 	UpstreamLogin: "give the cache rule a credential set",
 	Limit:         Limit{Count: 5000, Unit: Requests, Window: time.Minute, Per: PerAccount},
 	Sources:       []Source{{Title: "tiers", URL: "https://learn.microsoft.com/en-us/azure/container-registry/container-registry-skus", Date: "2026-10"}},

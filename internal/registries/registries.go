@@ -70,6 +70,8 @@ type Token struct {
 	Lasting string
 	// Provider is the kubelet's credential provider that renews the token, with what it needs.
 	Provider string
+	// User is the name with which the registry takes the identity token of a Docker config as a password, or is empty.
+	User string
 }
 
 // Limit is a published rate limit.

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"golang.org/x/time/rate"
-	batchv1 "k8s.io/api/batch/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
@@ -17,6 +16,7 @@ import (
 	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/registry"
 )
@@ -50,8 +50,9 @@ type Audit struct {
 	// retryAt has the PullBudgets whose registries have throttled the audit, and when it may ask them again.
 	retryAt map[string]time.Time
 
-	cronJobs       []batchv1.CronJob
-	cronJobsReadAt time.Time
+	// unwatched has the templates of the kinds that are in no cache.
+	unwatched       map[string][]imagecheck.Template
+	unwatchedReadAt time.Time
 }
 
 type budgetImage struct {
@@ -65,6 +66,9 @@ type finding[A any] struct {
 	// fine says that the answer calls the image pullable. If it is not conclusive, it says nothing about the image.
 	fine, conclusive    bool
 	askedAt, answeredAt time.Time
+	// again is how long the next question waits, unless the answer is fine. waiting says that no pod ran the image then.
+	again   time.Duration
+	waiting bool
 }
 
 func (f *finding[A]) isDue(now time.Time) bool {
@@ -74,7 +78,7 @@ func (f *finding[A]) isDue(now time.Time) bool {
 	if f.fine && f.askedAt.Equal(f.answeredAt) {
 		return !now.Before(f.askedAt.Add(auditEvery))
 	}
-	return !now.Before(f.askedAt.Add(lostEvery))
+	return !now.Before(f.askedAt.Add(max(f.again, lostEvery)))
 }
 
 // update returns what counts after a newer answer. An inconclusive one leaves a loss standing, and a good answer for a while.
@@ -94,6 +98,7 @@ func NewAudit(c client.Client, open Open, now func() time.Time, report func(budg
 		ofNodes:      map[imagecheck.Key]*finding[imagecheck.NodeAnswer]{},
 		public:       map[imagecheck.Key]bool{},
 		retryAt:      map[string]time.Time{},
+		unwatched:    map[string][]imagecheck.Template{},
 	}
 }
 
@@ -166,13 +171,16 @@ func podsNeedRequests(b *v1alpha1.PullBudget) bool {
 func (a *Audit) askRegistry(ctx context.Context, use *imagecheck.Use, b *v1alpha1.PullBudget) {
 	image := budgetImage{budget: b.Name, image: use.Key.Image}
 	now := a.now()
-	if !a.ofRegistries[image].isDue(now) || a.pace.Wait(ctx) != nil {
+	known := a.ofRegistries[image]
+	hasArrived := known != nil && !known.fine && known.waiting && use.Runs() // as after a tag that was pushed late
+	shares := min(int(imagecheck.Interval(use.Host)*auditRate/time.Second), auditRate)
+	if !known.isDue(now) && !hasArrived || a.pace.WaitN(ctx, max(shares, 1)) != nil {
 		return
 	}
 	answer := imagecheck.RegistryAnswer{Why: "the credentials of the PullBudget cannot be used"}
 	asker, err := a.open(ctx, b)
 	if err == nil {
-		answer, err = imagecheck.AskRegistry(ctx, asker, use.Key.Image, use.Digest())
+		answer, err = imagecheck.AskRegistry(ctx, asker, use.Question(b))
 	}
 	if err != nil {
 		log.FromContext(ctx).V(1).Info("image not audited", "image", use.Key.Image, "budget", b.Name, "cause", err.Error())
@@ -181,7 +189,8 @@ func (a *Audit) askRegistry(ctx context.Context, use *imagecheck.Use, b *v1alpha
 		// Further requests would take from a limit that pulls need, and leave each image unchecked for an hour.
 		a.retryAt[b.Name] = a.now().Add(min(max(throttled.RetryAfter, auditLook), quota.MaxRetryAfter))
 	}
-	a.ofRegistries[image] = a.ofRegistries[image].update(now, answer, answer.Reply == imagecheck.Serves, answer.Reply != imagecheck.NoReply)
+	a.ofRegistries[image] = known.update(now, answer, answer.Reply == imagecheck.Serves, answer.Reply != imagecheck.NoReply)
+	a.ofRegistries[image].waiting = !use.Runs()
 }
 
 // askNodes makes the checks by nodes that are due, as far as the quota and one look allow.
@@ -191,6 +200,10 @@ func (a *Audit) askNodes(ctx context.Context, nodes imagecheck.Nodes, uses []bud
 	var due []*imagecheck.Use
 	for _, u := range uses {
 		known := a.ofNodes[u.use.Key]
+		// The registry has the image again, so the node need not wait for its back-off.
+		if direct := a.ofRegistries[budgetImage{budget: b.Name, image: u.use.Key.Image}]; known != nil && direct != nil && direct.fine && known.answer.Failure == feedback.NotFound && direct.answeredAt.After(known.askedAt) {
+			known.again = 0
+		}
 		if !u.byNodes || !known.isDue(now) || len(due) == podsPerLook {
 			continue
 		}
@@ -203,6 +216,12 @@ func (a *Audit) askNodes(ctx context.Context, nodes imagecheck.Nodes, uses []bud
 		due = append(due, u.use)
 	}
 	return nodes.AskAll(ctx, due, func(use *imagecheck.Use, answer imagecheck.NodeAnswer) {
-		a.ofNodes[use.Key] = a.ofNodes[use.Key].update(now, answer, answer.Pulled, answer.Why == "")
+		known := a.ofNodes[use.Key]
+		next := known.update(now, answer, answer.Pulled, answer.Why == "")
+		// The end of any pod restarts Karpenter's consolidateAfter, so hourly checks would keep the node for ever.
+		if known != nil && !known.fine && !answer.Pulled {
+			next.again = min(2*max(known.again, lostEvery), auditEvery)
+		}
+		a.ofNodes[use.Key] = next
 	})
 }

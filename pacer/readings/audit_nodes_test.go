@@ -190,3 +190,30 @@ func TestANodeFindsARevokedSecret(t *testing.T) {
 		t.Errorf("%d pods exist, want the 2 that run: %v", len(pods.Items), err)
 	}
 }
+
+// The end of each pod restarts Karpenter's consolidateAfter. The pauses are 1, 2, 4, 8 and 16 hours, and then a day.
+func TestANodeIsAskedLessAndLessOftenForALostImage(t *testing.T) {
+	t.Parallel()
+	b := newAuditBench(t, auditPolicy(v1alpha1.Enforce, true), optedIn(), auditedPod(1, "old"))
+	b.revoked = "old"
+	b.after(0)
+	for range 31 + 24 {
+		b.after(time.Hour)
+	}
+	if b.created != 1+5+1 {
+		t.Errorf("%d pods in 55 hours, want 7", b.created)
+	}
+}
+
+func TestTheDailyCheckKeepsAnImageWhoseLastPodHasToPull(t *testing.T) {
+	t.Parallel()
+	pod := auditedPod(1)
+	pod.Status = corev1.PodStatus{Phase: corev1.PodPending, ContainerStatuses: []corev1.ContainerStatus{{
+		Name: "app", State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ErrImagePull", Message: audited + ": not found"}},
+	}}}
+	b := newAuditBench(t, shop.Namespace(nil), pod)
+	b.from.lost[audited] = registry.ErrNoImage
+	if got := b.after(0); len(got.Lost) != 1 || b.alerted != 1 {
+		t.Errorf("%+v, and %d for the alert", got, b.alerted)
+	}
+}

@@ -102,7 +102,7 @@ func TestImagesThatRunAreAskedFor(t *testing.T) {
 	}
 	budget := &v1alpha1.PullBudget{ObjectMeta: metav1.ObjectMeta{Name: "hub"}, Spec: v1alpha1.PullBudgetSpec{Registry: "docker.io"}}
 	c := shop.Cluster(budget, shop.Namespace(nil), run(1, "acme/gone:1", corev1.PodRunning), run(2, "acme/gone:1", corev1.PodRunning), run(3, "acme/old:1", corev1.PodRunning),
-		run(4, "acme/api:1", corev1.PodRunning), run(5, "acme/busy:1", corev1.PodRunning), run(6, "acme/next:1", corev1.PodPending), run(7, "quay.io/acme/other:1", corev1.PodRunning), run(8, "acme/hidden:1", corev1.PodRunning), runs("containerd://2.4.2")).WithStatusSubresource(budget).Build()
+		run(4, "acme/api:1", corev1.PodRunning), run(5, "acme/busy:1", corev1.PodRunning), run(6, "acme/done:1", corev1.PodSucceeded), run(7, "quay.io/acme/other:1", corev1.PodRunning), run(8, "acme/hidden:1", corev1.PodRunning), runs("containerd://2.4.2")).WithStatusSubresource(budget).Build()
 	from := shelf{asked: map[string]int{}, lost: map[string]error{
 		"docker.io/acme/gone:1": fmt.Errorf("asking: %w", registry.ErrNoImage), "docker.io/acme/old:1": registry.ErrOldImage, "docker.io/acme/busy:1": context.DeadlineExceeded, "docker.io/acme/hidden:1": fmt.Errorf("asking: %w", registry.ErrHidden)}}
 	now, told := shop.Start, 0

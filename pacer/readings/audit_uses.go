@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	batchv1 "k8s.io/api/batch/v1"
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -48,13 +48,9 @@ func (a *Audit) readUses(ctx context.Context, budgets []v1alpha1.PullBudget) (*i
 			}
 		}
 	}
-	err = packed.Each(ctx, a.client, func(p *corev1.Pod) { assign(inventory.AddPod(p), p.Namespace, &p.Spec) }, packed.SkipReplicas{})
+	err = a.eachTemplate(ctx, func(t imagecheck.Template) { assign(inventory.AddWorkload(t), t.Owner.Namespace, &t.Pod.Spec) })
 	if err == nil {
-		err = a.eachWorkload(ctx, func(object client.Object) {
-			if template, owner := imagecheck.IdleTemplate(object); template != nil {
-				assign(inventory.AddIdle(template, owner), owner.Namespace, &template.Spec)
-			}
-		})
+		err = packed.Each(ctx, a.client, func(p *corev1.Pod) { assign(inventory.AddPod(p), p.Namespace, &p.Spec) }, packed.SkipReplicas{})
 	}
 	if err != nil {
 		return nil, nil, fmt.Errorf("listing what runs: %w", err)
@@ -74,40 +70,48 @@ func (a *Audit) readUses(ctx context.Context, budgets []v1alpha1.PullBudget) (*i
 	return inventory, byBudget, nil
 }
 
-func (a *Audit) eachWorkload(ctx context.Context, visit func(client.Object)) error {
-	for _, kind := range imagecheck.IdleKinds() {
-		list := kind.List
-		if cronJobs, ok := list.(*batchv1.CronJobList); ok {
-			cronJobs.Items = a.readCronJobs(ctx)
-		} else if err := a.client.List(ctx, list, client.UnsafeDisableDeepCopy); err != nil {
-			return err
-		}
-		err := meta.EachListItem(list, func(o runtime.Object) error {
-			visit(o.(client.Object))
-			return nil
-		})
-		if err != nil {
-			return err
+// eachTemplate visits the templates of all workloads. The kinds that not every installation watches are listed once an hour. If one
+// cannot be read, all other images are still checked.
+func (a *Audit) eachTemplate(ctx context.Context, visit func(imagecheck.Template)) error {
+	isDue := a.now().Sub(a.unwatchedReadAt) >= lostEvery
+	if isDue {
+		a.unwatchedReadAt = a.now()
+	}
+	for _, kind := range imagecheck.Kinds() {
+		switch kind.List.(type) {
+		case *appsv1.DeploymentList, *appsv1.StatefulSetList, *appsv1.DaemonSetList:
+			if err := a.client.List(ctx, kind.List, client.UnsafeDisableDeepCopy); err != nil {
+				return err
+			}
+			eachTemplateIn(kind.List, visit)
+		default:
+			if isDue {
+				a.readUnwatched(ctx, kind)
+			}
+			for _, t := range a.unwatched[kind.Plural] {
+				visit(t)
+			}
 		}
 	}
 	return nil
 }
 
-// readCronJobs lists the CronJobs once an hour. Nothing else needs them, so they are not watched. If they cannot be read, as with
-// the role of an earlier version, all other images are still checked.
-func (a *Audit) readCronJobs(ctx context.Context) []batchv1.CronJob {
-	if now := a.now(); now.Sub(a.cronJobsReadAt) >= lostEvery {
-		a.cronJobsReadAt = now
-		var list batchv1.CronJobList
-		if err := a.live.List(ctx, &list); err != nil {
-			log.FromContext(ctx).Info("images of CronJobs not audited", "cause", err.Error())
-			return a.cronJobs
-		}
-		for i := range list.Items {
-			list.Items[i].ManagedFields = nil
-			list.Items[i].Annotations = nil
-		}
-		a.cronJobs = list.Items
+func eachTemplateIn(list client.ObjectList, visit func(imagecheck.Template)) {
+	_ = meta.EachListItem(list, func(o runtime.Object) error { // it is a list
+		visit(imagecheck.TemplateOf(o.(client.Object)))
+		return nil
+	})
+}
+
+func (a *Audit) readUnwatched(ctx context.Context, kind imagecheck.Kind) {
+	if err := a.live.List(ctx, kind.List); err != nil {
+		log.FromContext(ctx).V(1).Info("images of workloads without pods not audited", "kind", kind.Plural, "cause", err.Error())
+		return
 	}
-	return a.cronJobs
+	var templates []imagecheck.Template
+	eachTemplateIn(kind.List, func(t imagecheck.Template) {
+		t.Pod = t.Pod.DeepCopy() // the rest of the list is not kept
+		templates = append(templates, t)
+	})
+	a.unwatched[kind.Plural] = templates
 }

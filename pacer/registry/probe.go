@@ -1,5 +1,6 @@
 // Package registry asks registries how much of a limit remains, and what an image is made of. It sends a HEAD for a
-// manifest, with a bearer token if the registry wants one, which costs nothing at most registries.
+// manifest, with a bearer token if the registry wants one, which costs nothing at most registries. Only
+// [Client.Platforms] and [Client.ListsTags] send a GET.
 //
 // It trusts nobody that it talks to. It speaks only https and follows no redirect. It sends credentials only to the
 // registry, and to token services that are known or allowed to serve it. Answers are bounded, and errors contain no
@@ -15,6 +16,7 @@ import (
 	"encoding/base64"
 	"errors"
 	"fmt"
+	"io"
 	"mime"
 	"net/http"
 	"regexp"
@@ -24,6 +26,7 @@ import (
 	"github.com/distribution/reference"
 	"github.com/google/go-containerregistry/pkg/v1/types"
 
+	"github.com/pullpace/pace/internal/redact"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/wording"
@@ -62,9 +65,39 @@ var (
 	// ErrHidden: the registry refuses the image to everybody without a login. Docker Hub (status 401) and GHCR (403) say so
 	// of private repositories and of those that are gone. Only for a missing tag it is 404.
 	ErrHidden = errors.New("the registry denies anonymous access")
+	// ErrBlocked: a policy of the registry forbids pulls of the image, as Harbor does after a scan has found a vulnerability.
+	ErrBlocked = errors.New("a policy of the registry blocks the image (status 412)")
 	// ErrOldImage: the image has schema 1, which containerd 2 refuses.
 	ErrOldImage = errors.New("the image uses manifest schema 1")
 )
+
+// MovedError says that the registry redirects a question about an image to another registry.
+type MovedError struct {
+	Host string
+	// Image is the reference there, without the host.
+	Image string
+}
+
+func (e *MovedError) Error() string { return "the registry redirects to " + printable(e.Host) }
+
+// manifestPath matches the path of a manifest's URL.
+var manifestPath = regexp.MustCompile(`^/v2/(.+)/manifests/([^/]+)$`)
+
+// movedTo returns where a redirect leads, or nil unless that is a manifest of a registry.
+func (c *Client) movedTo(a answer) *MovedError {
+	target, err := c.base.Parse(a.header.Get("Location"))
+	if a.status/100 != 3 || err != nil || target.Scheme != "https" || target.User != nil {
+		return nil
+	}
+	parts := manifestPath.FindStringSubmatch(target.Path)
+	switch {
+	case parts == nil:
+		return nil
+	case digestPattern.MatchString(parts[2]):
+		return &MovedError{Host: target.Host, Image: parts[1] + "@" + parts[2]}
+	}
+	return &MovedError{Host: target.Host, Image: parts[1] + ":" + parts[2]}
+}
 
 // ThrottledError says that the registry answered a question about an image with status 429.
 type ThrottledError struct {
@@ -110,6 +143,10 @@ func (c *Client) Inspect(ctx context.Context, ref string) (Image, error) {
 		err = fmt.Errorf("%w (status 403)", ErrHidden)
 	case a.status == http.StatusTooManyRequests:
 		err = &ThrottledError{RetryAfter: quota.ParseHeader(joined(a.header), c.now()).RetryAfter}
+	case a.status == http.StatusPreconditionFailed:
+		err = ErrBlocked
+	case c.movedTo(a) != nil:
+		err = c.movedTo(a)
 	case a.status != http.StatusOK:
 		err = fmt.Errorf("the registry answered with status %d", a.status)
 	default:
@@ -163,20 +200,28 @@ func (c *Client) shape(r manifest, h http.Header) (manifests int, digest string,
 	return manifests, digest, nil
 }
 
-// answer is the answer to a HEAD. Its status is 0 if none came.
+// answer is the answer to a request. Its status is 0 if none came.
 type answer struct {
 	sent   time.Time
 	status int
 	header http.Header
+	body   []byte
 }
 
-// head sends a HEAD for a manifest, and a second one after a 401 if there is a way to log in.
-func (c *Client) head(ctx context.Context, r manifest) (answer, error) {
+// request asks for something of a repository. path is below /v2/REPOSITORY/.
+type request struct{ method, repository, path, query string }
+
+func (c *Client) head(ctx context.Context, m manifest) (answer, error) {
+	return c.ask(ctx, request{method: http.MethodHead, repository: m.repository, path: "manifests/" + m.name})
+}
+
+// ask sends a request, and a second one after a 401 if there is a way to log in.
+func (c *Client) ask(ctx context.Context, r request) (answer, error) {
 	ctx, cancel := context.WithTimeout(ctx, c.timeout)
 	defer cancel()
 	authorization := c.cached(r.repository)
 	for again := false; ; again = true {
-		a, err := c.headOnce(ctx, r, authorization)
+		a, err := c.askOnce(ctx, r, authorization)
 		if err != nil || a.status != http.StatusUnauthorized {
 			return a, err
 		}
@@ -224,10 +269,11 @@ func (c *Client) logIn(ctx context.Context, repository string, fields []string) 
 	return req.Header.Get("Authorization"), nil
 }
 
-func (c *Client) headOnce(ctx context.Context, r manifest, authorization string) (answer, error) {
+func (c *Client) askOnce(ctx context.Context, r request, authorization string) (answer, error) {
 	u := *c.base
-	u.Path = "/v2/" + r.repository + "/manifests/" + r.name
-	req, err := http.NewRequestWithContext(ctx, http.MethodHead, u.String(), http.NoBody)
+	u.Path = "/v2/" + r.repository + "/" + r.path
+	u.RawQuery = r.query
+	req, err := http.NewRequestWithContext(ctx, r.method, u.String(), http.NoBody)
 	if err != nil {
 		return answer{}, c.failed(err)
 	}
@@ -241,7 +287,12 @@ func (c *Client) headOnce(ctx context.Context, r manifest, authorization string)
 		_, credential, _ := strings.Cut(authorization, " ")
 		return a, fmt.Errorf("no answer from %s: %w", u.Host, c.failed(err, credential))
 	}
-	_ = resp.Body.Close()
+	defer func() { _ = resp.Body.Close() }()
+	if r.method == http.MethodGet {
+		if a.body, err = io.ReadAll(io.LimitReader(resp.Body, maxManifest)); err != nil {
+			return a, fmt.Errorf("no answer from %s: %w", u.Host, c.failed(err))
+		}
+	}
 	a.status, a.header = resp.StatusCode, resp.Header
 	return a, nil
 }
@@ -311,7 +362,7 @@ func (c *Client) foreign(s string, secrets ...string) string {
 			s = strings.ReplaceAll(s, secret, "[redacted]")
 		}
 	}
-	return printable(s)
+	return printable(redact.Answer(s))
 }
 
 // causedError has a cause for errors.Is, and says only its own text.

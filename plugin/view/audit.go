@@ -3,7 +3,6 @@ package view
 import (
 	"io"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 )
@@ -20,6 +19,8 @@ type Audit struct {
 	OnlyOnNodes []LostImage `json:"onlyOnNodes,omitempty"`
 	// TagsUnchecked are the images that a node has pulled by digest, and whose tags nobody could ask for.
 	TagsUnchecked []string `json:"tagsUnchecked,omitempty"`
+	// PlatformsUnchecked are the images that count as checked, although nobody has asked for the manifests of the nodes' platforms.
+	PlatformsUnchecked []string `json:"platformsUnchecked,omitempty"`
 	// FromNodes says that nodes were asked too.
 	FromNodes bool `json:"fromNodes,omitempty"`
 }
@@ -41,6 +42,10 @@ type LostImage struct {
 	Nodes     []string  `json:"nodes"`
 	Remedy    string    `json:"remedy"`
 	Save      string    `json:"save,omitempty"` // the command that writes it to a file on the first of the nodes
+	// SaveFiles is the command that saves only its files, if Save fails because the node has discarded the layers.
+	SaveFiles string `json:"saveFiles,omitempty"`
+	// Failing is how many pods fail to pull it now.
+	Failing int `json:"failing,omitempty"`
 }
 
 // maxUnsure is how many images of one reason a page names without -o wide.
@@ -51,12 +56,13 @@ func AuditPage(w io.Writer, a Audit, st Style) error {
 	p := fitted(st)
 	const noneLost = "Pace found no image that can no longer be pulled, but "
 	p.line("%s", choose([]phrase{
-		{len(a.Images) > 0, Noun(len(a.Images), "image") + " can no longer be pulled. Running pods are not affected, but new pods can start only on nodes that have the image.", bad},
+		{len(a.Images) > 0, Noun(len(a.Images), "image") + " can no longer be pulled. New pods can start only on nodes that have the image.", bad},
 		{len(a.OnlyOnNodes) > 0, "Only nodes have " + Noun(len(a.OnlyOnNodes), "image") + ". Pods cannot start on a new node unless it is given the image.", warn},
 		{len(a.Unsure) > 0, noneLost + Noun(len(a.Unsure), "image") + " could not be checked.", warn},
 		{len(a.Unknown) > 0, noneLost + "not all images could be checked.", warn},
+		{len(a.TagsUnchecked) > 0, noneLost + "the tags of " + Noun(len(a.TagsUnchecked), "image") + " could not be checked.", warn},
 		{a.Running == 0, "No image is in use here. To check all namespaces, add -A.", good},
-		{len(a.TagsUnchecked) > 0, "All images in use can still be pulled, " + strconv.Itoa(len(a.TagsUnchecked)) + " of them at least by digest.", good},
+		{len(a.PlatformsUnchecked) > 0, "The registries still have the tags of all images in use.", good},
 		{true, "All images in use can still be pulled.", good},
 	}))
 	for _, image := range slices.Concat(a.Images, a.OnlyOnNodes) {
@@ -82,6 +88,9 @@ func AuditPage(w io.Writer, a Audit, st Style) error {
 		how = "from this machine and from nodes"
 	}
 	p.field("checked", "%d of %s, %s", a.Checked, Noun(a.Running, "image"), how)
+	if n := len(a.PlatformsUnchecked); n > 0 {
+		p.field("platforms", "not checked for %s, because that may use quota, or the nodes could not be read", Noun(n, "image"))
+	}
 	if !a.FromNodes && a.Running > 0 {
 		p.field("next", "To check private images and credentials as the nodes do, add --from-nodes.")
 	}
@@ -93,6 +102,7 @@ func (p *page) lostImage(image LostImage, st Style) {
 	p.line("%s", image.Image)
 	p.field("  cause", "%s%s", image.Text, when(!image.Since.IsZero(), " (first seen at "+st.clock(image.Since)+")"))
 	p.optional("  warning", when(image.Always, "the next container restart will fail, because imagePullPolicy is Always"), bad)
+	p.optional("  failing", when(image.Failing > 0, Noun(image.Failing, "pod")+" cannot pull it now"), bad)
 	p.field("  used by", "%s", Few(image.Workloads, 3))
 	if len(image.Nodes) == 0 {
 		p.field("  cached on", "no node, as far as nodes report their images")
@@ -108,6 +118,10 @@ func (p *page) lostImage(image LostImage, st Style) {
 	default:
 		p.field("  recovery", "To save the cached image, run this on node %s, then push the exported image to your own registry:", image.Nodes[0])
 		p.commandField("", "%s", image.Save)
+		if image.SaveFiles != "" {
+			p.field("", "If that fails because the node has discarded the layers, as on GKE and Talos, save the files and build a new image FROM scratch:")
+			p.commandField("", "%s", image.SaveFiles)
+		}
 	}
 }
 

@@ -1,14 +1,15 @@
 package dryrun
 
 import (
+	"cmp"
 	"context"
 	"fmt"
-	"iter"
 
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/internal/kube/ruleset"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/pullpod"
 	"github.com/pullpace/pace/internal/refusal"
 )
@@ -73,7 +74,13 @@ func (p Previewer) findForm(ctx context.Context, request ruleset.PreviewRequest,
 	if len(pod.Spec.Containers) == 0 {
 		return nil
 	}
-	for form := range p.forms(ctx, request) {
+	podLabels := func() []map[string]string {
+		like := &corev1.Pod{Spec: request.Kept.Spec}
+		like.Namespace = request.Kept.Namespace
+		like.Labels = cmp.Or(request.Written, request.Kept).Labels
+		return workload.LabelsForPullPods(ctx, p.Live, like, request.Selector)
+	}
+	for form := range pullpod.Forms(podLabels) {
 		preview.Form = form
 		err = p.try(ctx, pod, request.Written, preview)
 		switch {
@@ -108,20 +115,4 @@ func (p Previewer) try(ctx context.Context, pod, written *corev1.Pod, preview *r
 		}
 	}
 	return err
-}
-
-// forms yields the forms to try. Most namespaces accept the first, so nothing is read for that.
-func (p Previewer) forms(ctx context.Context, request ruleset.PreviewRequest) iter.Seq[pullpod.Form] {
-	return func(yield func(pullpod.Form) bool) {
-		if !yield(pullpod.Form{}) {
-			return
-		}
-		for _, podLabels := range p.safeLabels(ctx, request) {
-			for _, scheduled := range []bool{false, true} {
-				if !yield(pullpod.Form{Conforms: true, Labels: podLabels, Scheduled: scheduled}) {
-					return
-				}
-			}
-		}
-	}
 }

@@ -11,6 +11,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/internal/imagecheck"
@@ -47,7 +48,7 @@ type run struct {
 	unknown []string
 }
 
-// Run checks the images of running pods, of CronJobs and of workloads without replicas.
+// Run checks the images that pods and workloads want.
 func Run(ctx context.Context, o Options) (view.Audit, error) {
 	a := &run{options: o, hosts: map[string]*host{}}
 	if err := a.read(ctx); err != nil {
@@ -70,7 +71,9 @@ func Run(ctx context.Context, o Options) (view.Audit, error) {
 	for _, use := range uses {
 		answer := direct[use.Key.Image]
 		e := imagecheck.Evidence{Registry: answer.answer, OtherLogin: answer.withLogin, Believed: a.believed(use), Node: ofNodes[use.Key], Schema1: schema1}
-		results = append(results, a.record.complete(use, e, o.Now))
+		r := a.record.complete(use, e, o.Now)
+		r.platformsUnchecked = answer.answer.PlatformsUnchecked || answer.answer.Reply != imagecheck.Serves
+		results = append(results, r)
 	}
 	model := report(a.inventory, results)
 	model.FromNodes = o.FromNodes
@@ -90,22 +93,18 @@ func (a *run) read(ctx context.Context) (err error) {
 	}
 	a.inventory = imagecheck.NewInventory(nodes)
 	inNamespace := client.InNamespace(a.options.Namespace)
-	err = cluster.Each(ctx, c, &corev1.PodList{}, func(pod *corev1.Pod) { a.record.notePod(pod, a.inventory.AddPod(pod)) }, inNamespace)
-	if err != nil {
-		return fmt.Errorf("listing pods: %w", err)
-	}
-	for _, kind := range imagecheck.IdleKinds() {
-		err := cluster.Each(ctx, c, kind.List, func(object client.Object) {
-			if template, owner := imagecheck.IdleTemplate(object); template != nil {
-				a.inventory.AddIdle(template, owner)
-			}
-		}, inNamespace)
+	for _, kind := range imagecheck.Kinds() {
+		err := cluster.Each(ctx, c, kind.List, func(o client.Object) { a.inventory.AddWorkload(imagecheck.TemplateOf(o)) }, inNamespace)
 		switch {
 		case apierrors.IsForbidden(err):
 			a.unknown = append(a.unknown, "the images of "+kind.Plural+" that run no pod, because you may not list "+kind.Plural)
-		case err != nil:
+		case err != nil && !meta.IsNoMatchError(err) && !apierrors.IsNotFound(err):
 			return fmt.Errorf("listing %s: %w", kind.Plural, err)
 		}
+	}
+	err = cluster.Each(ctx, c, &corev1.PodList{}, func(pod *corev1.Pod) { a.record.notePod(pod, a.inventory.AddPod(pod)) }, inNamespace)
+	if err != nil {
+		return fmt.Errorf("listing pods: %w", err)
 	}
 	return nil
 }

@@ -4,10 +4,10 @@ import (
 	"context"
 	"errors"
 	"net"
-	"net/http"
 	"net/netip"
 	"strings"
 	"sync"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 
@@ -24,6 +24,8 @@ const (
 	requestsAtOnce = 4
 	// maxSilences is how many requests in a row a registry may leave unanswered. Each may take 10 s.
 	maxSilences = 4
+	// maxDenials is how many images may be denied to credentials that have never worked. Registries lock an account after failed logins.
+	maxDenials = 5
 	// maxCause is how many bytes a reason quotes of an error.
 	maxCause = 160
 )
@@ -37,7 +39,7 @@ type directAnswer struct {
 
 // host asks one registry. It is safe for concurrent use.
 type host struct {
-	anonymous *registry.Client
+	anonymous *anonymousClient
 	// withLogin returns a client with the user's own credentials, or nil.
 	withLogin func() *registry.Client
 
@@ -45,28 +47,27 @@ type host struct {
 	silences int
 	// givenUp says why the registry is not asked.
 	givenUp string
-	// loginFails stops the use of the user's credentials, because registries lock an account after failed logins.
-	loginFails bool
+	// denials counts the images that were denied to the user's credentials. Once these have worked, a denial is about the repository.
+	denials    int
+	loginWorks bool
 }
 
-func newHost(name, agent string, transport http.RoundTripper, login func(host string) (user, password string)) *host {
-	config := registry.Config{Host: name, UserAgent: agent, Transport: redirecting{next: transport}}
+func newHost(name string, clients *anonymousClients, login func(host string) (user, password string)) *host {
 	h := &host{}
 	var err error
-	if h.anonymous, err = registry.New(config); err != nil {
+	if h.anonymous, err = clients.of(name); err != nil {
 		h.givenUp = wording.Cut(err.Error(), maxCause)
-	} else if isNodeLocal(name) {
-		h.givenUp = "its registry has an address that only nodes can use"
 	}
 	// A credential helper may be slow or ask the user, so it is called only if an image is private.
 	h.withLogin = sync.OnceValue(func() *registry.Client {
 		if login == nil {
 			return nil
 		}
+		config := clients.config
+		config.Host = name
 		if config.Username, config.Password = login(name); config.Username == "" {
 			return nil
 		}
-		config.Transport = transport      // a challenge from behind a redirect must not decide where credentials go
 		client, _ := registry.New(config) // unusable credentials count as none
 		return client
 	})
@@ -86,26 +87,31 @@ func isNodeLocal(hostPort string) bool {
 }
 
 // ask asks anonymously, and with the user's credentials only if the image is hidden.
-func (h *host) ask(ctx context.Context, image, digest core.Image) directAnswer {
+func (h *host) ask(ctx context.Context, q imagecheck.Question) directAnswer {
 	givenUp, loginFails := h.state()
 	if givenUp != "" {
 		return directAnswer{answer: imagecheck.RegistryAnswer{Why: givenUp}}
 	}
-	answer, err := imagecheck.AskRegistry(ctx, h.anonymous, image, digest)
+	answer, err := imagecheck.AskRegistry(ctx, h.anonymous, q)
 	if why := h.noteResult(err); why != "" {
 		answer.Why = why
 	}
 	if answer.Reply != imagecheck.Hidden || loginFails || h.withLogin() == nil {
 		return directAnswer{answer: answer}
 	}
-	private, _ := imagecheck.AskRegistry(ctx, h.withLogin(), image, digest)
+	private, _ := imagecheck.AskRegistry(ctx, h.withLogin(), q)
+	if private.Reply == imagecheck.Missing && h.withLogin().ListsTags(ctx, string(q.Image)) {
+		private.Reply = imagecheck.TagMissing
+	}
+	h.mu.Lock()
+	defer h.mu.Unlock()
 	switch private.Reply {
-	case imagecheck.Serves, imagecheck.TagMissing, imagecheck.Obsolete:
-		return directAnswer{answer: private, withLogin: true}
 	case imagecheck.Denied, imagecheck.NoReply:
-		h.mu.Lock()
-		defer h.mu.Unlock()
-		h.loginFails = true
+		h.denials++
+	case imagecheck.Missing, imagecheck.Hidden:
+	default:
+		h.loginWorks = true
+		return directAnswer{answer: private, withLogin: true}
 	}
 	return directAnswer{answer: answer} // the user may lack the permission that the pods have
 }
@@ -113,7 +119,7 @@ func (h *host) ask(ctx context.Context, image, digest core.Image) directAnswer {
 func (h *host) state() (givenUp string, loginFails bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return h.givenUp, h.loginFails
+	return h.givenUp, h.denials >= maxDenials && !h.loginWorks
 }
 
 // noteResult returns why a request got no answer, and gives up on a registry that throttles or stays silent.
@@ -141,24 +147,26 @@ func (h *host) noteResult(err error) (why string) {
 
 // askRegistries asks once for each image.
 func (a *run) askRegistries(ctx context.Context, uses []*imagecheck.Use) map[core.Image]directAnswer {
-	digests := map[core.Image]core.Image{}
+	clients := &anonymousClients{config: registry.Config{UserAgent: a.options.UserAgent, Transport: a.options.Transport}, byHost: map[string]*anonymousClient{}}
+	questions := map[core.Image]imagecheck.Question{}
 	byHost := map[string][]core.Image{}
 	for _, use := range uses {
 		if use.Key.Never {
 			continue
 		}
 		if a.hosts[use.Host] == nil {
-			a.hosts[use.Host] = newHost(use.Host, a.options.UserAgent, a.options.Transport, a.options.Login)
+			a.hosts[use.Host] = newHost(use.Host, clients, a.options.Login)
 		}
-		if b := a.record.budgetFor(use); b != nil && b.ProbesCharged() {
+		b := a.record.budgetFor(use)
+		if b != nil && b.ProbesCharged() {
 			a.hosts[use.Host].givenUp = "this registry counts HEAD requests against the quota"
 		}
-		digest, known := digests[use.Key.Image]
+		question, known := questions[use.Key.Image]
 		if !known {
 			byHost[use.Host] = append(byHost[use.Host], use.Key.Image)
 		}
-		if digest == "" {
-			digests[use.Key.Image] = use.Digest()
+		if question.Digest == "" {
+			questions[use.Key.Image] = use.Question(b)
 		}
 	}
 	var mu sync.Mutex
@@ -169,13 +177,16 @@ func (a *run) askRegistries(ctx context.Context, uses []*imagecheck.Use) map[cor
 		all.Go(func() error {
 			var requests errgroup.Group
 			requests.SetLimit(requestsAtOnce)
+			if imagecheck.Interval(name) >= time.Second { // a retry needs the next second for itself
+				requests.SetLimit(1)
+			}
 			for _, image := range images {
 				requests.Go(func() error {
-					answer := a.hosts[name].ask(ctx, image, digests[image])
+					answer := a.hosts[name].ask(ctx, questions[image])
 					mu.Lock()
 					defer mu.Unlock()
 					answers[image] = answer
-					a.options.Progressf("asked registries for %d of %d images", len(answers), len(digests))
+					a.options.Progressf("asked registries for %d of %d images", len(answers), len(questions))
 					return nil
 				})
 			}
@@ -197,7 +208,7 @@ func (a *run) allowance(ctx context.Context, use *imagecheck.Use) (int64, bool) 
 	h := a.hosts[use.Host]
 	if givenUp, _ := h.state(); givenUp == "" {
 		// This machine may have another egress IP than the nodes, but without Pace nothing tells more.
-		if seen, _ := h.anonymous.Probe(ctx, string(use.Key.Image)); seen.Header.HasRemaining {
+		if seen, _ := h.anonymous.client.Probe(ctx, string(use.Key.Image)); seen.Header.HasRemaining {
 			return int64(seen.Header.Remaining) / spareShare, true
 		}
 	}

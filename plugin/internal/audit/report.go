@@ -22,12 +22,12 @@ import (
 )
 
 // Lost returns the lost images that the controller has recorded and that one of the pods needs, the worst first. Each has its
-// workloads and the nodes with its last copies. Pods for which [IsTemplate] holds must come last. It sends no request.
+// workloads and the nodes with its last copies. It sends no request.
 func Lost(budgets []v1alpha1.PullBudget, pods iter.Seq[*corev1.Pod]) []view.LostImage {
 	inventory := imagecheck.NewInventory(nil)
 	for pod := range pods {
 		if IsTemplate(pod) {
-			inventory.AddIdle(&corev1.PodTemplateSpec{Spec: pod.Spec}, workload.OwnerOf(pod))
+			inventory.AddWorkload(imagecheck.Template{Owner: workload.OwnerOf(pod), Pod: &corev1.PodTemplateSpec{Spec: pod.Spec}, Idle: true})
 		} else {
 			inventory.AddPod(pod)
 		}
@@ -51,6 +51,8 @@ type result struct {
 	verdict imagecheck.Verdict
 	// since is when the controller first saw the loss, or zero.
 	since time.Time
+	// platformsUnchecked says that the image may lack the manifest for a platform of the nodes.
+	platformsUnchecked bool
 }
 
 // report sums up results by image. An image that is lost for one workload and unsure for another is in both lists.
@@ -75,9 +77,13 @@ func report(inventory *imagecheck.Inventory, results []result) view.Audit {
 			model.Unsure = append(model.Unsure, view.UnsureImage{Image: string(image), Why: unsure[0].verdict.Why})
 			continue
 		}
-		model.Checked++
 		if byState[imagecheck.DigestPullable] != nil {
 			model.TagsUnchecked = append(model.TagsUnchecked, string(image))
+			continue
+		}
+		model.Checked++
+		if slices.ContainsFunc(byState[imagecheck.Pullable], func(r result) bool { return r.platformsUnchecked }) {
+			model.PlatformsUnchecked = append(model.PlatformsUnchecked, string(image))
 		}
 	}
 	slices.SortStableFunc(model.Images, worstFirst)
@@ -109,6 +115,7 @@ func describe(inventory *imagecheck.Inventory, results []result) view.LostImage 
 	nodes := sets.New[string]()
 	for _, r := range results {
 		image.Always = image.Always || r.use.Always
+		image.Failing += r.use.Failing
 		maps.Copy(nodes, r.use.Nodes)
 		for owner := range r.use.Workloads {
 			workloads.Insert(owner.Namespace + "/" + cluster.Target{Kind: cluster.Kind(owner.Kind), Name: owner.Name}.String())
@@ -117,24 +124,26 @@ func describe(inventory *imagecheck.Inventory, results []result) view.LostImage 
 	image.Workloads = sets.List(workloads)
 	image.Nodes = sets.List(nodes)
 	if len(image.Nodes) > 0 {
-		image.Save = saveCommand(inventory.Runtime(image.Nodes[0]), inventory.Node(image.Nodes[0]), image.Image)
+		image.Save, image.SaveFiles = saveCommands(inventory.Runtime(image.Nodes[0]), inventory.Node(image.Nodes[0]), image.Image)
 	}
 	return image
 }
 
-// saveCommand returns what writes an image to a file on a node that has it. Nodes of EKS throw layers away once they are
-// unpacked (discard_unpacked_layers in nodeadm's configuration of containerd), so there only the files can be saved.
-func saveCommand(runtime string, n *corev1.Node, image string) string {
+// saveCommands returns what writes an image to a file on a node that has it, and what saves only its files if that fails. containerd
+// may throw layers away once they are unpacked (discard_unpacked_layers). It always does on EKS, and by default on GKE and Talos.
+func saveCommands(runtime string, n *corev1.Node, image string) (save, otherwise string) {
 	// The file may be the last copy of the image. Each image gets a new directory, so that no later command overwrites it.
 	dir := "saved-" + notInFileName.ReplaceAllString(image, "-")
-	mkdir := "mkdir " + dir + " && "
+	files := func(dir string) string {
+		return "mkdir " + dir + " && " + shell.Command(`rootfs=$(mktemp -d) && ctr -n k8s.io images mount %s "$rootfs" && tar -C "$rootfs" -cf %s/files.tar . && ctr -n k8s.io images unmount "$rootfs"`, image, dir)
+	}
 	switch {
 	case strings.HasPrefix(runtime, "cri-o://"):
-		return mkdir + shell.Command("podman save -o %s/image.tar %s", dir, image)
+		return "mkdir " + dir + " && " + shell.Command("podman save -o %s/image.tar %s", dir, image), ""
 	case n != nil && strings.HasPrefix(n.Spec.ProviderID, "aws://"):
-		return mkdir + shell.Command(`rootfs=$(mktemp -d) && ctr -n k8s.io images mount %s "$rootfs" && tar -C "$rootfs" -cf %s/files.tar . && ctr -n k8s.io images unmount "$rootfs"`, image, dir)
+		return files(dir), ""
 	}
-	return mkdir + shell.Command("ctr -n k8s.io images export %s/image.tar %s", dir, image)
+	return "mkdir " + dir + " && " + shell.Command("ctr -n k8s.io images export %s/image.tar %s", dir, image), files(dir + "-files")
 }
 
 var notInFileName = regexp.MustCompile(`[^\w.]+`)

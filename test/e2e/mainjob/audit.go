@@ -37,6 +37,8 @@ type auditScene struct {
 	tokens    *registry.TokenService
 	// images has the image of each Deployment, and digests what its pod runs.
 	images, digests map[string]string
+	// logins has the user who has run `docker login` for each registry.
+	logins map[string]string
 }
 
 const (
@@ -130,7 +132,7 @@ func deleteManifest(ctx context.Context, host *registry.Host, repository, tagOrD
 	return nil
 }
 
-// audit runs the command on a machine that reaches the registries, and has no credentials for them.
+// audit runs the command on a machine that reaches the registries.
 func (a *auditScene) audit(ctx context.Context, flags ...string) (ground.Result, error) {
 	folder, err := os.MkdirTemp("", "pace-audit-")
 	if err != nil {
@@ -138,7 +140,12 @@ func (a *auditScene) audit(ctx context.Context, flags ...string) (ground.Result,
 	}
 	defer os.RemoveAll(folder)
 	authority := filepath.Join(folder, "authority.pem")
-	if err := os.WriteFile(authority, a.s.Registry.CA().PEM(), 0o600); err != nil {
+	var auths []string
+	for host, user := range a.logins {
+		auths = append(auths, fmt.Sprintf(`%q: {"username": %q, "password": %q}`, host, user, stage.Password))
+	}
+	config := `{"auths": {` + strings.Join(auths, ", ") + `}}`
+	if err := errors.Join(os.WriteFile(authority, a.s.Registry.CA().PEM(), 0o600), os.WriteFile(filepath.Join(folder, "config.json"), []byte(config), 0o600)); err != nil {
 		return ground.Result{}, err
 	}
 	proxy, stop, err := proxyTo(a.s, a.s.Registry.Transport("192.0.2.1"))
@@ -156,8 +163,7 @@ func auditFromNodes(ctx context.Context, s *stage.Stage, r *suite.Report) error 
 	if err != nil {
 		return err
 	}
-	sound, err := a.audit(ctx, "--from-nodes")
-	if err := errors.Join(err, sound.Tells(0, "8 of 8 images", "TAG NOT CHECKED", a.images["private-sound"])); err != nil {
+	if err := a.checkSoundImages(ctx); err != nil {
 		return err
 	}
 	want, err := a.lose(ctx)
@@ -186,7 +192,34 @@ func auditFromNodes(ctx context.Context, s *stage.Stage, r *suite.Report) error 
 	if more := s.Registry.Log().Entries(fetches)[fetched:]; len(more) > 0 {
 		return fmt.Errorf("the audit sent more than HEAD requests: %+v", more)
 	}
-	return errors.Join(a.checkNoPodLeft(ctx), a.checkTagStayed(ctx), a.interrupt(ctx))
+	return errors.Join(a.checkNoPodLeft(ctx), a.checkTagStayed(ctx), a.checkWithoutLastPod(ctx), a.interrupt(ctx))
+}
+
+// checkSoundImages expects an all-clear only for a user who may ask for the private tags.
+func (a *auditScene) checkSoundImages(ctx context.Context) error {
+	anonymous, err := a.audit(ctx, "--from-nodes")
+	if err := errors.Join(err, anonymous.Tells(5, "4 of 8 images", "TAG NOT CHECKED", a.images["private-sound"])); err != nil {
+		return err
+	}
+	a.logins = map[string]string{a.hub.Name(): soundUser, a.corp.Name(): nodesUser}
+	defer clear(a.logins)
+	loggedIn, err := a.audit(ctx, "--from-nodes")
+	return errors.Join(err, loggedIn.Tells(0, "8 of 8 images"))
+}
+
+// checkWithoutLastPod replaces the only pod of a deleted tag by one that has to pull it.
+func (a *auditScene) checkWithoutLastPod(ctx context.Context) error {
+	const patch = `[{"op": "replace", "path": "/spec/strategy", "value": {"type": "Recreate"}},
+		{"op": "replace", "path": "/spec/template/spec/containers/0/imagePullPolicy", "value": "Always"}]`
+	if err := a.s.Kubectl(ctx, "patch", "deploy/untagged", "-n", a.s.Name, "--type=json", "-p", patch).Tells(0); err != nil {
+		return err
+	}
+	_, err := a.s.AwaitPods(ctx, "untagged", "only a failing pod", func(pods []corev1.Pod) bool { return len(pods) == 1 && inspect.PullFails(&pods[0]) })
+	if err != nil {
+		return err
+	}
+	down, err := a.audit(ctx)
+	return errors.Join(err, down.Tells(3, a.images["untagged"], "1 pod cannot pull it now"))
 }
 
 func (a *auditScene) checkNoPodLeft(ctx context.Context) error {
