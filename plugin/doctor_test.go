@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"reflect"
 	"strings"
 	"testing"
 	"time"
@@ -17,6 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
+	"sigs.k8s.io/yaml"
 
 	"github.com/pullpace/pace/plugin/doctor"
 	"github.com/pullpace/pace/plugin/internal/cli"
@@ -278,4 +280,21 @@ func TestDoctorFindsTheRegistryBehindANodePort(t *testing.T) {
 	h.expect(h.run("doctor", "-o", "json"), ExitHold, "waits for its own image")
 	h = newHarness(t, refusing("ServiceList"), p, service)
 	h.expect(h.run("doctor"), ExitHold, "FAIL  mirror", "not read     services")
+}
+
+func TestYAMLTakesAnyTextThatJSONTakes(t *testing.T) {
+	t.Parallel()
+	for _, odd := range []string{"\u0080", "\u007f", "\u0085", "\x1b[2J", "\ufffe", "\u202e", "\u00ad", "\ufeff"} {
+		pod := waitingFor("r.test/web:1", "403 Forbidden: this site isn"+odd+"t allowed")
+		h := newHarness(t, noCRDs(), node("n1", 0), pod)
+		h.kubelet = func(context.Context, string) ([]byte, error) { return nil, errors.New("no proxy") }
+		var asJSON, asYAML view.Diagnosis
+		h.expect(h.run("doctor", "-o", "json"), ExitHold)
+		err := json.Unmarshal(h.out.Bytes(), &asJSON)
+		h.expect(h.run("doctor", "-o", "yaml"), ExitHold, "allowed")
+		h.omits(odd)
+		if err := errors.Join(err, yaml.Unmarshal(h.out.Bytes(), &asYAML)); err != nil || !reflect.DeepEqual(asJSON, asYAML) {
+			t.Errorf("%q: the formats differ: %v", odd, err)
+		}
+	}
 }

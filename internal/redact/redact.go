@@ -4,6 +4,7 @@
 // the text that Pace does not write itself:
 //
 //   - [Credentials] is for any text. The functions through which text leaves a program call it.
+//   - [Answer] is for the errors of kubelets and registries, as they enter Pace.
 //   - [Value] and [Key] are for a part of the input that an error has to show.
 //   - [Message] and [Error] are for the errors of parsers and of other programs, which quote their input.
 //   - [Known] is for a program that was given secrets, and may repeat them in any words.

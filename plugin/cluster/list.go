@@ -22,14 +22,19 @@ import (
 	"k8s.io/client-go/tools/pager"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/plugin/internal/objectlist"
 )
 
 // Each visits every object of a kind, page by page. The kind is that of the empty list.
 func Each[T client.Object](ctx context.Context, c client.Reader, empty client.ObjectList, visit func(T), opts ...client.ListOption) error {
+	visitRedacted := func(o runtime.Object) {
+		inspect.RedactErrors(o)
+		visit(o.(T))
+	}
 	if s, ok := c.(streaming); ok {
 		if _, ok := empty.(*corev1.PodList); ok {
-			return s.eachPod(ctx, (&client.ListOptions{}).ApplyOptions(opts), func(p *corev1.Pod) { visit(client.Object(p).(T)) })
+			return s.eachPod(ctx, (&client.ListOptions{}).ApplyOptions(opts), func(p *corev1.Pod) { visitRedacted(p) })
 		}
 	}
 	pages := pager.New(func(ctx context.Context, o metav1.ListOptions) (runtime.Object, error) {
@@ -37,7 +42,7 @@ func Each[T client.Object](ctx context.Context, c client.Reader, empty client.Ob
 		return page, c.List(ctx, page, append(opts[:len(opts):len(opts)], client.Limit(o.Limit), client.Continue(o.Continue))...)
 	})
 	return pages.EachListItem(ctx, metav1.ListOptions{}, func(o runtime.Object) error {
-		visit(o.(T))
+		visitRedacted(o)
 		return nil
 	})
 }

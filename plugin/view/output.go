@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -20,22 +21,28 @@ import (
 // JSON prints a model indented. Control characters are escaped because a terminal would obey them. They can only
 // be inside strings, where JSON allows escapes.
 func JSON(w io.Writer, model any) error {
-	var text, out bytes.Buffer
+	var text bytes.Buffer
 	enc := json.NewEncoder(&text)
 	enc.SetEscapeHTML(false)
 	enc.SetIndent("", "  ")
 	if err := enc.Encode(model); err != nil {
 		return fmt.Errorf("encoding the result: %w", err)
 	}
-	for _, r := range string(redact.JSON(text.Bytes())) {
-		if steersTerminal(r) && r <= 0xffff {
-			fmt.Fprintf(&out, `\u%04x`, r)
-			continue
-		}
-		out.WriteRune(r)
-	}
-	_, err := out.WriteTo(w)
+	_, err := w.Write(escaped(redact.JSON(text.Bytes())))
 	return err
+}
+
+// escaped returns JSON in which the characters that a terminal obeys, or that a parser of YAML rejects, are escapes.
+func escaped(text []byte) []byte {
+	var out bytes.Buffer
+	for _, r := range string(text) {
+		if steersTerminal(r) && r <= 0xffff || r == 0xfffe || r == 0xffff {
+			fmt.Fprintf(&out, `\u%04x`, r)
+		} else {
+			out.WriteRune(r)
+		}
+	}
+	return out.Bytes()
 }
 
 // steersTerminal reports whether a terminal could obey a character instead of showing it.
@@ -49,13 +56,22 @@ func YAML(w io.Writer, model any) error {
 	if err != nil {
 		return fmt.Errorf("encoding the result: %w", err)
 	}
-	out, err := yaml.JSONToYAML(redact.JSON(text))
+	// The encoder would print a format character, such as a bidirectional control, as it is. After a NUL it is in double quotes,
+	// where it can be an escape.
+	text = formatCharacter.ReplaceAll(redact.JSON(text), []byte(`\u0000$0`))
+	out, err := yaml.JSONToYAML(escaped(text))
 	if err != nil {
 		return fmt.Errorf("encoding the result: %w", err)
 	}
-	_, err = w.Write(out)
+	_, err = w.Write(afterNUL.ReplaceAllFunc(out, func(match []byte) []byte { return escaped(match[len(`\0`):]) }))
 	return err
 }
+
+var (
+	// formatCharacter matches those that the encoder of YAML does not escape.
+	formatCharacter = regexp.MustCompile(`[^\P{Cf}\x{feff}\x{10000}-\x{10ffff}]`)
+	afterNUL        = regexp.MustCompile(`\\0` + formatCharacter.String())
+)
 
 // line is a list of key=value pairs for scripts.
 type line struct{ strings.Builder }

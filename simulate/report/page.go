@@ -8,6 +8,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"unicode"
 )
 
 //go:embed page.html.tmpl
@@ -24,10 +25,20 @@ func HTML(w io.Writer, r Result) error {
 		"lower":   strings.ToLower,
 		"split":   strings.Split,
 	}).Parse(pageText))
-	if err := t.Execute(w, newPage(r)); err != nil {
+	var text strings.Builder
+	if err := t.Execute(&text, newPage(r)); err != nil {
 		return fmt.Errorf("writing the page: %w", err)
 	}
-	return nil
+	_, err := io.WriteString(w, strings.Map(withoutControl, text.String()))
+	return err
+}
+
+// withoutControl replaces the characters that a terminal would obey, because a page may be printed. Package template passes them on.
+func withoutControl(r rune) rune {
+	if r != '\n' && r != '\t' && (unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r)) {
+		return unicode.ReplacementChar
+	}
+	return r
 }
 
 // page has what the template shows.

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	eventsv1 "k8s.io/api/events/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/pullpace/pace/internal/redact"
 	"github.com/pullpace/pace/pacer/core"
@@ -34,7 +36,7 @@ type PullFailure struct {
 	Image core.Image
 	Host  string
 	// Reason and Message are those of the kubelet. The message may quote a registry, so anybody may
-	// have written it. We only shorten it.
+	// have written it. It has passed [TruncateMessage].
 	Reason, Message string
 	// Attempt says that the status tells of an attempt, and not of the back-off after it.
 	Attempt bool
@@ -113,9 +115,9 @@ func failedReference(p *corev1.Pod, message, containerImage string) string {
 }
 
 // TruncateMessage shortens a message to its beginning and its end, where the cause is. It removes credentials first:
-// runtimes quote the signed URLs of layers.
+// runtimes quote the signed URLs of layers, and proxies the headers of a request.
 func TruncateMessage(message string) string {
-	message = redact.Credentials(message)
+	message = redact.Answer(message)
 	if len(message) <= MaxMessage {
 		return message
 	}
@@ -158,4 +160,27 @@ func EventTimes(e *corev1.Event) (first, last time.Time) {
 	}
 	last = cmp.Or(last, e.EventTime.Time, e.CreationTimestamp.Time)
 	return cmp.Or(e.FirstTimestamp.Time, e.EventTime.Time, last), last
+}
+
+// RedactErrors removes the secrets from what a kubelet has written into a pod or an Event. It leaves other objects alone.
+func RedactErrors(object runtime.Object) {
+	switch o := object.(type) {
+	case *corev1.Event:
+		if o.Type != corev1.EventTypeNormal || o.Reason == "BackOff" {
+			o.Message = redact.Answer(o.Message)
+		}
+	case *eventsv1.Event:
+		if o.Type != corev1.EventTypeNormal || o.Reason == "BackOff" {
+			o.Note = redact.Answer(o.Note)
+		}
+	case *corev1.Pod:
+		o.Status.Message = redact.Answer(o.Status.Message)
+		for _, statuses := range [][]corev1.ContainerStatus{o.Status.InitContainerStatuses, o.Status.ContainerStatuses, o.Status.EphemeralContainerStatuses} {
+			for _, s := range statuses {
+				if s.State.Waiting != nil {
+					s.State.Waiting.Message = redact.Answer(s.State.Waiting.Message)
+				}
+			}
+		}
+	}
 }

@@ -26,10 +26,10 @@ var (
 	loginWord      = regexp.MustCompile(`auths?$|^(auth[nz]|authentication|authorization|logins?|users?|username|userinfo|u|accounts?|robot|secrets|tokens|keys?|pat|dsn)$`)
 	// plainTag matches tags that nobody would choose as a password. It is stricter than versionTag, which also matches PINs and
 	// hexadecimal tokens.
-	plainTag = regexp.MustCompile(`^(v?\d{1,2}|v?\d{1,4}(\.\d{1,4})+|latest|stable|main|master|head|edge|nightly|dev|staging|prod|production|alpine)` +
+	plainTag = regexp.MustCompile(`^(v?\d{1,2}|v?\d{1,4}(\.\d{1,4})+|sha-[\da-f]{7,12}|latest|stable|main|master|head|edge|nightly|dev|staging|prod|production|alpine)` +
 		`(-(alpine|slim|debian|ubuntu|ubi|bookworm|bullseye|trixie|distroless|rc|alpha|beta|r)?[\d.]{0,5})*$`)
-	// tokenLike matches a generated user name, such as a token that stands in place of the user.
-	tokenLike = regexp.MustCompile(`[a-z0-9]{16}`)
+	// tokenLike matches a generated part of a name, such as a token in place of the user, or the ID of a bot.
+	tokenLike = regexp.MustCompile(`[a-z]\d[a-z\d]{12}|[a-z\d]{12}\d[a-z]|[a-z\d]{24}|\d{6}`)
 )
 
 // secrecyOf judges the name of a field, a flag or a variable. Its last word says what the value is: DB_PASSWORD is a password,
@@ -61,7 +61,7 @@ func shapeOf(text string) (hasRegistry, hasPlainTag bool) {
 	tag := strings.TrimPrefix(text[len(repository):], ":")
 	first, _, hasPath := strings.Cut(repository, "/")
 	host, _, _ := strings.Cut(first, ":") // in "robot:1234/abc", the password has a slash
-	return hasPath && (strings.Contains(host, ".") || host == "localhost"), strings.Contains(tag, "@sha") || plainTag.MatchString(tag)
+	return hasPath && (strings.Contains(host, ".") || host == "localhost"), strings.HasPrefix(tag, "@sha") || plainTag.MatchString(strings.Split(tag, "@sha")[0])
 }
 
 // judgeSecrecy says whether a word that looks like an image is a credential instead, or may be one. named is true if the name
@@ -71,7 +71,7 @@ func judgeSecrecy(text string, named bool, by secrecy) secrecy {
 	switch {
 	case by == secret:
 		return secret
-	case hasPlainTag, hasRegistry && (by == notSecret || repositoryOf(text) == text), named && (by == notSecret || !strings.Contains(text, ":")):
+	case hasPlainTag, hasRegistry && text == repositoryOf(text), named && !strings.Contains(text, ":"):
 		return notSecret
 	case by == maybeSecret && !named && !hasRegistry:
 		return secret
@@ -79,17 +79,29 @@ func judgeSecrecy(text string, named bool, by secrecy) secrecy {
 	return maybeSecret
 }
 
-// withoutPassword returns what may be printed of a reference that may be a user with a password.
-func (r reference) withoutPassword() (image, registry string) {
+// printable returns what may be printed of a mention. isWhole says that nothing in it can be a credential.
+func (r reference) printable() (image, registry string, isWhole bool) {
 	const mark = "REDACTED"
 	repository := repositoryOf(r.image)
+	isGenerated := tokenLike.MatchString(strings.TrimPrefix(repository, r.registry))
 	switch hasRegistry, _ := shapeOf(r.image); {
+	case r.inImageField, !r.mayBeLogin && !isGenerated:
+		return r.image, r.registry, true
 	case !hasRegistry: // what passes for its port is a part of the password
-		return mark, mark
-	case tokenLike.MatchString(nameOf(repository)):
-		return mark, r.registry
-	case repository == r.image:
-		return r.image, r.registry
+		return mark, mark, false
+	case isGenerated, !r.hasPath:
+		return mark, r.registry, false
 	}
-	return repository + ":" + mark, r.registry
+	return repository + ":" + mark, r.registry, false
+}
+
+// settingName matches the name of a variable, a flag or a field. Any other word before a value may be a secret itself.
+var settingName = regexp.MustCompile(`^-{0,2}[A-Za-z][A-Za-z_.-]{0,62}\d{0,2}$`)
+
+// place says where a mention stands within its object, or nothing.
+func (r reference) place() string {
+	if !settingName.MatchString(r.name) {
+		return ""
+	}
+	return " (" + r.name + ")"
 }

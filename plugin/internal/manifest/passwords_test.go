@@ -43,14 +43,14 @@ func TestPasswordsAreNoImages(t *testing.T) {
 		variable("IMAGE_URL", "https://r.test/?auth=a:HUNTER"):    "",
 
 		// Nothing tells whether it is an image, so it counts without its tag.
-		variable("IMAGE_REGISTRY", "robot:HUNTER"):                    "robot:REDACTED",
-		variable("IMAGE_REGISTRY", "robot:123456"):                    "robot:REDACTED",
+		variable("IMAGE_REGISTRY", "robot:HUNTER"):                    "REDACTED",
+		variable("IMAGE_REGISTRY", "robot:123456"):                    "REDACTED",
 		variable("IMAGE_SOURCE", "0123456789abcdef0123:x-oauth"):      "REDACTED",
 		variable("UPSTREAM", "acme/robot:HUNTER"):                     "acme/robot:REDACTED",
 		variable("UPSTREAM", "robot:1234/hunter:x"):                   "REDACTED",
-		variable("DATABASE", "postgres:v3ryHUNTER"):                   "postgres:REDACTED",
+		variable("DATABASE", "postgres:v3ryHUNTER"):                   "REDACTED",
 		variable("REGISTRY_AUTH", "r.test/robot:HUNTER"):              "r.test/robot:REDACTED",
-		variable("CREDENTIALS_FOR_IMAGES", "robot:HUNTER"):            "robot:REDACTED",
+		variable("CREDENTIALS_FOR_IMAGES", "robot:HUNTER"):            "REDACTED",
 		file("run", "login --to acme/robot:0123456789abcdef --quiet"): "acme/robot:REDACTED",
 
 		// These are images.
@@ -60,9 +60,9 @@ func TestPasswordsAreNoImages(t *testing.T) {
 		variable("IMAGE_AUTH", "ghcr.io/acme/auth:1.2.3-alpine"):          "ghcr.io/acme/auth:1.2.3-alpine",
 		variable("RELATED_IMAGE_CREDENTIALS", "quay.io/acme/credentials"): "quay.io/acme/credentials",
 		variable("BYPASS", "acme/proxy:1.0"):                              "acme/proxy:1.0",
-		variable("SIDECAR_IMAGE", "proxy:feature-x"):                      "proxy:feature-x",
+		variable("SIDECAR_IMAGE", "proxy:feature-x"):                      "REDACTED",
 		variable("SIDECAR", "ghcr.io/acme/proxy:sha-0a1b2c3"):             "ghcr.io/acme/proxy:sha-0a1b2c3",
-		file("credentials", "image: acme/helper:abc"):                     "acme/helper:abc",
+		file("credentials", "image: acme/helper:abc"):                     "acme/helper:REDACTED",
 		file("run", "docker run -e PASSWORD quay.io/acme/job:1"):          "quay.io/acme/job:1",
 		"kind: Any\nspec: {images: {token: \"acme/token:1.2\"}}":          "acme/token:1.2",
 		"kind: Any\nspec: {credentials: {helper: \"acme/helper:1.2\"}}":   "acme/helper:1.2",
