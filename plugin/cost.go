@@ -38,7 +38,7 @@ func newCost(s *cli.Session) *cobra.Command {
 			"A node that already has an image needs no pull. Anything that Pace cannot determine is listed as\n" +
 			"unknown. Without a kubeconfig, -f and -k assume that every pod runs on a new node.\n\n" +
 			"Exit codes: 0 all pods can start now, 1 error or image not found in its registry, 2 invalid usage,\n" +
-			"3 some pods would wait.",
+			"3 some pods would wait, 5 without a cluster, the pulls may exceed a rate limit.",
 		Example: s.Examples("cost deploy/api -n shop --image api=docker.io/acme/api:2.4.1", "cost -f api.yaml -f jobs/", "cost -k overlays/production -o json",
 			"cost nodepool/general --nodes 40", "cost upgrade nodepool/general"),
 		Args:    cli.ArgCount(0, 2),

@@ -2,8 +2,12 @@ package plugin
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
+
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/simulate/report"
 
 	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/registries"
@@ -21,13 +25,19 @@ func (o *costOptions) priceFiles() error {
 	if err := o.SetImages(view.Each(files.Workloads, importer.WorkloadFromFile)...); err != nil {
 		return err
 	}
-	err := cli.Show(o.s, o.out, filesCost(files), view.FilesCostPage)
-	return cmp.Or(err, o.manifests.Err())
+	cost := filesCost(files)
+	exceeds := slices.ContainsFunc(cost.Registries, func(r view.FilesRegistry) bool { return r.OverLimit != "" })
+	if exceeds {
+		cost.Next = o.manifests.PlanCommand()
+	}
+	err := cli.Show(o.s, o.out, cost, view.FilesCostPage)
+	return cli.ExitIf(cmp.Or(err, o.manifests.Err()), exceeds, cli.ExitUnknown)
 }
 
 func filesCost(files manifest.Result) view.FilesCost {
 	byHost := filesRegistries{}
 	objects, images := map[string]bool{}, map[core.Image]bool{}
+	withLogin := map[string]int64{}
 	var unknown []string
 	for _, w := range files.Workloads {
 		d := w.Deployment
@@ -40,17 +50,23 @@ func filesCost(files manifest.Result) view.FilesCost {
 				images[pull.Image] = true
 				r.Images = append(r.Images, string(pull.Image))
 			}
+			pods := int64(cluster.Replicas(d))
 			if cluster.Kind(d.Kind) == cluster.DaemonSet {
+				pods = 1 // at least
 				r.EachNode++
 				r.EachNodeImages = append(r.EachNodeImages, string(pull.Image))
 			} else {
-				r.Pulls += int64(cluster.Replicas(d))
+				r.Pulls += pods
+			}
+			if pull.Host == r.Registry && files.Surroundings.MayLogIn(d.Namespace, &d.Spec.Template.Spec, pull.Host) {
+				withLogin[r.Registry] += pods
 			}
 		}
 	}
 	byHost.addUnpriced(files.Unpriced)
 	for _, r := range byHost {
 		r.EachNodeImages = distinct(r.EachNodeImages)
+		r.OverLimit = overLimit(*r, withLogin[r.Registry], files.Surroundings.Budgets)
 	}
 	return view.FilesCost{
 		Workloads:  len(objects),
@@ -59,6 +75,23 @@ func filesCost(files manifest.Result) view.FilesCost {
 		Unknown:    distinct(append(unknown, files.LeftOut...)),
 		More:       files.More,
 	}
+}
+
+// overLimit says which limit the pulls from a registry may exceed, or nothing. Some of them are of pods with a pull secret.
+func overLimit(r view.FilesRegistry, withLogin int64, budgets []v1alpha1.PullBudget) string {
+	profile, all := registries.Of(r.Registry), r.Pulls+r.EachNode
+	check := func(pulls int64, limit registries.Limit, whose string) string {
+		if limit.Unit != registries.Pulls || pulls <= limit.Count {
+			return ""
+		}
+		return fmt.Sprintf("up to %d pulls are needed, and %s allows %d per %s %s", pulls, r.Registry, limit.Count, report.Short(limit.Window), whose)
+	}
+	for _, b := range budgets {
+		if declared := b.Spec.Limit; declared != nil && declared.Pulls > 0 && inspect.Host(b.Spec.Registry) == r.Registry {
+			return check(all, registries.Limit{Count: int64(declared.Pulls), Unit: registries.Pulls, Window: declared.Window.Duration}, "by the PullBudget "+b.Name)
+		}
+	}
+	return cmp.Or(check(all-withLogin, profile.Limit, "without credentials"), check(withLogin, profile.LoginLimit, "for a free account"))
 }
 
 // filesRegistries has what the files pull, by the host whose quota they use.

@@ -46,14 +46,15 @@ func TestCostOfFilesWithoutACluster(t *testing.T) {
 	h := newHarness(t, listing())
 	h.env.Connect = withoutKubeconfig
 	h.env.ReadFile = func(string) ([]byte, error) { return []byte(shopFiles), nil }
-	h.expect(h.run("cost", "-f", "shop.yaml"), ExitOK, "3 images for 3 workloads", "140", "1 on each node", "100 per 1h without credentials", "some pods may wait", "with a kubeconfig")
-	h.expect(h.run("cost", "-f", "shop.yaml", "-o", "json"), ExitOK)
+	h.expect(h.run("cost", "-f", "shop.yaml"), ExitUnknown, "3 images for 3 workloads", "140", "1 on each node", "100 per 1h without credentials", "plan --roll-out --nodes N -f shop.yaml")
+	h.expect(h.run("cost", "-f", "shop.yaml", "-o", "json"), ExitUnknown)
 	var got view.FilesCost
 	if err := json.Unmarshal(h.out.Bytes(), &got); err != nil {
 		t.Fatal(err)
 	}
-	want := view.FilesCost{Workloads: 3, Images: 3, Registries: []view.FilesRegistry{
-		{Registry: "docker.io", Images: []string{"docker.io/acme/shop:2", "docker.io/library/busybox:latest"}, Pulls: 140, Limit: 100, WindowSeconds: 3600},
+	want := view.FilesCost{Workloads: 3, Images: 3, Next: got.Next, Registries: []view.FilesRegistry{
+		{Registry: "docker.io", Images: []string{"docker.io/acme/shop:2", "docker.io/library/busybox:latest"}, Pulls: 140, Limit: 100, WindowSeconds: 3600,
+			OverLimit: "up to 140 pulls are needed, and docker.io allows 100 per 1h without credentials"},
 		{Registry: "ghcr.io", Images: []string{"ghcr.io/acme/logs:1"}, EachNode: 1, EachNodeImages: []string{"ghcr.io/acme/logs:1"}},
 	}}
 	if diff := cmp.Diff(want, got); diff != "" {
@@ -70,6 +71,31 @@ func TestCostOfFilesWithoutACluster(t *testing.T) {
 		"the image of 2 pods, because the operator of Prometheus k8s chooses it")
 	if text := h.out.String(); strings.Contains(text, "AT MOST") || strings.Contains(text, "KafkaTopic") || strings.Contains(text, "Machine") {
 		t.Errorf("says at most, or takes something else for pods:\n%s", text)
+	}
+}
+
+// Docker Hub allows 100 pulls without a login, and 200 to a free account.
+func TestCostOfFilesFailsOnlyAboveTheLimitOfItsPods(t *testing.T) {
+	t.Parallel()
+	pods := func(name string, replicas int, secrets string) string {
+		const text = "---\n{apiVersion: apps/v1, kind: Deployment, metadata: {name: %s}, spec: {replicas: %d, template: {spec: {imagePullSecrets: [%s], containers: [{name: c, image: acme/%[1]s:1}]}}}}\n"
+		return fmt.Sprintf(text, name, replicas, secrets)
+	}
+	const declared = "---\n{apiVersion: pullpace.dev/v1alpha1, kind: PullBudget, metadata: {name: hub}, spec: {registry: docker.io, limit: {pulls: 600, window: 1h}}}\n"
+	for files, want := range map[string]int{
+		pods("a", 100, ""): ExitOK,
+		pods("a", 101, ""): ExitUnknown,
+		pods("a", 200, "{name: hub}") + pods("b", 100, ""): ExitOK,
+		pods("a", 201, "{name: hub}"):                      ExitUnknown,
+		pods("a", 1, "{name: hub}") + pods("b", 101, ""):   ExitUnknown,
+		pods("a", 500, "") + declared:                      ExitOK,
+	} {
+		h := newHarness(t, listing())
+		h.env.Connect = withoutKubeconfig
+		h.env.ReadFile = func(string) ([]byte, error) { return []byte(files), nil }
+		if got := h.run("cost", "-f", "a.yaml"); got != want || strings.Contains(h.out.String(), "--roll-out") != (want == ExitUnknown) {
+			t.Errorf("exit code %d, want %d, for\n%s%s", got, want, files, &h.out)
+		}
 	}
 }
 
@@ -184,7 +210,7 @@ func TestCostPrintsMistakesWithoutACluster(t *testing.T) {
 	h.expect(h.run("cost", "-f", "a.yaml", "--validate=warn"), ExitOK, "for 3 workloads", "Warning: a.yaml: line 10")
 	h.expect(h.run("cost", "-f", "a.yaml", "--validate=maybe"), ExitUsage)
 	h.env.ReadFile = func(string) ([]byte, error) { return []byte(shopFiles + "sops: {version: 3.9.0}"), nil }
-	h.expect(h.run("cost", "-f", "a.yaml"), ExitOK, "for 3 workloads", "Warning: a.yaml: line 16: DaemonSet logs: sops is an unknown field")
+	h.expect(h.run("cost", "-f", "a.yaml"), ExitUnknown, "for 3 workloads", "Warning: a.yaml: line 16: DaemonSet logs: sops is an unknown field")
 	h.expect(h.run("cost", "-f", "a.yaml", "--validate"), ExitError, "for 2 workloads", "error: a.yaml: line 16")
 	h.env.ReadFile = func(string) ([]byte, error) { return nil, input.TooLargeError{Limit: input.MaxFile} }
 	h.expect(h.run("cost", "-f", "a.yaml"), ExitError, "a.yaml: is larger than the limit of 64 MiB")

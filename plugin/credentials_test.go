@@ -52,7 +52,7 @@ func inKustomization(text, says string) leakCase {
 
 func inChart(template, values, says string) leakCase {
 	files := plus(chartIn("web", "web", ""), "web/templates/a.yaml", template, "web/values.yaml", "replicas: 1\n"+values, "api.yaml", appOf("api", 2))
-	return leakCase{files: files, commands: readersOf("-f DIR")[:3], says: says, needsHelm: true}
+	return leakCase{files: files, commands: readersOf("-f DIR/web -f DIR/api.yaml")[:3], says: says, needsHelm: true}
 }
 
 func inFile(text, command, says string) leakCase {
@@ -70,16 +70,21 @@ func leakCases() map[string]leakCase {
 	fromRepository := fluxRelease("chart: {spec: {chart: web, sourceRef: {kind: HelmRepository, name: charts}}}")
 	env := appOf("api", 2) + "        env:\n        - name: DATABASE\n"
 	return map[string]leakCase{
-		"a wrong indentation":   inManifest(env+"           value: postgres://app:SECRET@db/shop\n", "api.yaml: line 15: is not valid YAML: check the indentation"),
-		"an open quote":         inManifest(secret+"stringData:\n  password: \"SECRET\n", "line 5: is not valid YAML: close the quote"),
-		"an alias":              inManifest(secret+"stringData: {password: *SECRET}", "line 4: is not valid YAML"),
-		"a wrong tag":           inManifest(secret+"stringData: {password: !!int SECRET}", "cannot decode !!str"),
-		"a mapping as a key":    inManifest(secret+"stringData: {[SECRET]: a}", "invalid map key"),
-		"a null key":            inManifest(secret+"stringData: {~: SECRET}", "unsupported map key"),
-		"broken JSON":           inManifest(`{"kind": "Secret" "stringData": {"password": "SECRET"}}`, "line 1: is not valid JSON"),
-		"a missing space":       inManifest(appOf("api", 2)+"        env: [{name: A, value:SECRET}]\n", "put a space after the colon"),
-		"an image with a login": inManifest(daemonSetOf("api", "bot:SECRET@ghcr.io/acme/api:1"), `no image reference: "REDACTED@ghcr.io/acme/api:1"`),
-		"a line after an image": inManifest(appOf("api", 2)+"          PASSWORD=SECRET\n", "line 12: Deployment api: container c: no image reference"),
+		"a wrong indentation":    inManifest(env+"           value: postgres://app:SECRET@db/shop\n", "api.yaml: line 15: is not valid YAML: check the indentation"),
+		"an open quote":          inManifest(secret+"stringData:\n  password: \"SECRET\n", "line 5: is not valid YAML: close the quote"),
+		"an alias":               inManifest(secret+"stringData: {password: *SECRET}", "line 4: is not valid YAML"),
+		"a wrong tag":            inManifest(secret+"stringData: {password: !!int SECRET}", "cannot decode !!str"),
+		"a mapping as a key":     inManifest(secret+"stringData: {[SECRET]: a}", "invalid map key"),
+		"a null key":             inManifest(secret+"stringData: {~: SECRET}", "unsupported map key"),
+		"broken JSON":            inManifest(`{"kind": "Secret" "stringData": {"password": "SECRET"}}`, "line 1: is not valid JSON"),
+		"a missing space":        inManifest(appOf("api", 2)+"        env: [{name: A, value:SECRET}]\n", "put a space after the colon"),
+		"an image with a login":  inManifest(daemonSetOf("api", "bot:SECRET@ghcr.io/acme/api:1"), `no image reference: "REDACTED@ghcr.io/acme/api:1"`),
+		"a line after an image":  inManifest(appOf("api", 2)+"          PASSWORD=SECRET\n", "line 12: Deployment api: container c: no image reference"),
+		"a token as a tag":       inManifest(env+"          value: api.telegram.org/bot123456:SECRET\n", "DATABASE"),
+		"a login as an image":    inManifest(appOf("api", 2)+"        env: [{name: SIDECAR_IMAGE, value: 'bot:SECRET'}]\n", "SIDECAR_IMAGE"),
+		"a token as an argument": inManifest(appOf("api", 2)+"        args: ['--image=hooks.test/a/SECRET:1']\n", "api"),
+		"a token in a ConfigMap": inManifest("{apiVersion: v1, kind: ConfigMap, metadata: {name: settings}, data: {image: 'hooks.test/a:SECRET'}}", "settings"),
+		"an ordinary tag":        inManifest(env+"          value: quay.io/acme/runner:2.7.1\n", "quay.io/acme/runner:2.7.1"),
 		"a PullBudget": inManifest("{apiVersion: pullpace.dev/v1alpha1, kind: PullBudget, metadata: {name: b}, spec: {registry: 'bot:SECRET@ghcr.io'}}",
 			"must be a registry host"),
 		"sound manifests": inManifest(env+"          value: SECRET\n---\n"+secret+
@@ -112,17 +117,18 @@ func leakCases() map[string]leakCase {
 		"the server's flag": inCommand("cost -f DIR/file --server https://bot:SECRET@cluster.test", "--server=https://cluster.test"),
 		"a cluster": {says: "blobs.test/layer", commands: []string{
 			"doctor", "doctor -o json", "doctor -o yaml", "status", "status -o json", "explain pod/failing", "explain pod/failing -o json",
-			"cost pod/failing", "simulate import", "plan --roll-out --html OUT/r.html --save OUT/s.yaml",
+			"cost pod/failing", "audit", "audit -o json", "simulate import", "plan --roll-out --html OUT/r.html --save OUT/s.yaml",
 		}},
 	}
 }
 
-// objectsWith returns a node, a pull secret, and a pod whose pull fails at a signed URL.
+// objectsWith returns a node, a pull secret, and a pod whose pull fails at a signed URL, behind a proxy that repeats a header.
 func objectsWith(secret string) []client.Object {
 	const image = "ghcr.io/acme/api:1"
 	waiting := &corev1.ContainerStateWaiting{
-		Reason:  "ErrImagePull",
-		Message: `failed to pull and unpack image "` + image + `": Get "https://blobs.test/layer?X-Amz-Signature=` + secret + `": i/o timeout`,
+		Reason: "ErrImagePull",
+		Message: `failed to pull and unpack image "` + image + `": Get "https://blobs.test/layer?X-Amz-Signature=` + secret + `": i/o timeout` +
+			" - Server message: rejected header Authorization: Bearer " + secret,
 	}
 	return []client.Object{
 		&corev1.Node{

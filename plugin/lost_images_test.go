@@ -235,7 +235,7 @@ func TestNewNodesMustHaveImagesThatAreNeverPulled(t *testing.T) {
 		return readyPodOf("Deployment", "shop", "hub", node, "hub:dev", corev1.PullNever)
 	}
 	const says = "New nodes must already have hub:dev, because its imagePullPolicy is Never. Otherwise shop/deploy/hub cannot start there."
-	for _, line := range []string{"plan --replace-nodes", "plan --grow-by 2", "cost upgrade nodepool/general", "drain nodepool/general --dry-run"} {
+	for _, line := range []string{"plan --replace-nodes --accept PreloadedImages", "plan --grow-by 2", "cost upgrade nodepool/general", "drain nodepool/general --dry-run"} {
 		h := lostHarness(t, hub("n0"))
 		h.expect(h.run(strings.Fields(line)...), ExitOK, says, "It now runs on node n0.")
 		h.run(strings.Fields(line + " -o json")...)
@@ -247,16 +247,35 @@ func TestNewNodesMustHaveImagesThatAreNeverPulled(t *testing.T) {
 		alsoPulled := hub("n1")
 		alsoPulled.Spec.InitContainers = []corev1.Container{{Name: "init", Image: "hub:dev"}}
 		h = lostHarness(t, finished, alsoPulled, hub("control"))
-		h.expect(h.run(strings.Fields(line)...), ExitOK)
+		h.expect(h.run(strings.Fields(strings.TrimSuffix(line, "--accept PreloadedImages"))...), ExitOK)
 		h.omits("must already have")
 	}
 	nightly := &batchv1.CronJob{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "nightly"}, Spec: batchv1.CronJobSpec{Schedule: "0 3 * * *"}}
 	nightly.Spec.JobTemplate.Spec.Template.Spec = hub("").Spec
 	h := lostHarness(t, nightly)
-	h.expect(h.run("plan", "--replace-nodes"), ExitOK, "must already have hub:dev", "nightly cannot start there.")
+	h.expect(h.run("plan", "--replace-nodes"), ExitHold, "must already have hub:dev", "nightly cannot start there.")
 	h.env.In = strings.NewReader("apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: hub, namespace: shop}\nspec:\n  selector: {matchLabels: {a: b}}\n" +
 		"  template:\n    metadata: {labels: {a: b}}\n    spec: {containers: [{name: a, image: 'acme/api:1'}, {name: b, image: 'hub:dev', imagePullPolicy: Never}]}\n")
-	h.expect(h.run("plan", "-f", "-", "--nodes", "3", "--replace-nodes"), ExitOK, says)
+	h.expect(h.run("plan", "-f", "-", "--nodes", "3", "--replace-nodes"), ExitHold, says)
+}
+
+func TestReplacingNodesFailsIfADaemonSetCannotStart(t *testing.T) {
+	t.Parallel()
+	h := lostHarness(t, readyPodOf("DaemonSet", "shop", "agent", "n0", "agent:dev", corev1.PullNever))
+	h.expect(h.run("plan", "--replace-nodes"), ExitHold, "shop/ds/agent cannot start there", "--accept PreloadedImages")
+
+	private := func() (pods []client.Object) {
+		for _, node := range []string{"n0", "n1", "n2"} {
+			pod := readyPodOf("DaemonSet", "shop", "agent", node, "ghcr.io/acme/agent:1", corev1.PullIfNotPresent)
+			pod.Spec.ImagePullSecrets = []corev1.LocalObjectReference{{Name: "login"}}
+			pods = append(pods, pod)
+		}
+		return pods
+	}
+	h = lostHarness(t, private()...)
+	h.expect(h.run("plan", "--replace-nodes"), ExitUnknown, "Secret/login")
+	h = lostHarness(t, append(private(), &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "login"}, Type: corev1.SecretTypeDockerConfigJson})...)
+	h.expect(h.run("plan", "--replace-nodes"), ExitOK)
 }
 
 // onPodLists calls a function for each list of pods without a selector. Its error is the answer.

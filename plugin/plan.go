@@ -41,8 +41,10 @@ func newPlan(s *cli.Session) *cobra.Command {
 			"answer has the margin, what to do first, the causes, the remedies and the assumptions.\n\n" +
 			"With -f or -k, the workloads come from manifests, and no cluster is contacted. Otherwise the\n" +
 			"command reads the cluster, and changes nothing. It pulls no image.\n\n" +
-			"In a directory, it builds the kustomizations, renders the charts with your helm, and follows the\n" +
-			"objects of Flux and Argo CD. It runs no plugin or script, and downloads nothing without --fetch.\n\n" +
+			"It reads the files, directories, kustomizations and charts that you name, and the paths that their\n" +
+			"objects of Flux and Argo CD name. It renders charts with your helm, runs no plugin or script, and\n" +
+			"downloads nothing without --fetch. If a directory has charts or kustomizations below it that it\n" +
+			"does not deploy, the answer is a command that names each part, for you to prune.\n\n" +
 			"--grow-to, --grow-by, --replace-nodes, --roll-out and --outage say what happens, and can be\n" +
 			"combined. --login and --mirror say what you already have. If no flag starts any pods, the\n" +
 			"cluster doubles.\n\n" +
@@ -57,7 +59,7 @@ func newPlan(s *cli.Session) *cobra.Command {
 			"# Will the pulls succeed if 40 nodes grow to 200?",
 			"plan -f manifests/ --nodes 40 --grow-to 200",
 			"# The same for one cluster of a GitOps repository, with its remote charts",
-			"plan -f . --choose clusters/production --fetch --nodes 40 --grow-to 200",
+			"plan -f clusters/production --fetch --nodes 40 --grow-to 200",
 			"# Replace all nodes of the current cluster, and write a report",
 			"plan --replace-nodes --html report.html",
 			"# Keep the scenario, to correct its assumptions and run it with simulate",
@@ -187,7 +189,7 @@ func (o *planOptions) simulate(ctx context.Context, sc *scenario.Scenario, progr
 	if result.FailsForLostImages() { // at any size
 		return result, nil
 	}
-	if result.Readings.Disagree() { // the high reading has no margin
+	if result.Readings.Disagree() || result.Coverage.Workloads == 0 { // the high reading has no margin, and nor has nothing
 		return result, nil
 	}
 	if result.Verdict.Result == report.Hold && result.HasAccepted() { // what was left out may run on each node
@@ -205,6 +207,7 @@ func (o *planOptions) simulate(ctx context.Context, sc *scenario.Scenario, progr
 // amend adds to a result what its scenario does not tell.
 func (o *planOptions) amend(r report.Result) report.Result {
 	r.Readings = o.readings
+	r.Coverage = o.Coverage(o.shown.Draft)
 	nodeOnly := o.shown.Source.NodeOnly
 	return r.WithNodeOnlyImages(nodeOnly.LostImages, nodeOnly.PreloadedImages, o.Plan.ReplaceNodes)
 }

@@ -50,12 +50,9 @@ func TestLocalChartsAreRenderedWithTheirValues(t *testing.T) {
 		"one that is disabled":   {plus(chartIn("web", "web", "{name: db, repository: 'https://charts.test', condition: db.enabled}"), "web/values.yaml", "{replicas: 2, db: {enabled: false}}"), 2, ""},
 		"a chart that fails":     {plus(web, "web/templates/a.yaml", `{{ required "set a host" .Values.host }}`), 0, "UnrenderedCharts"},
 		"a link that leaves":     {plus(web, "../secret", "a", "web/files/a", "-> ../../../secret"), 0, "UnrenderedCharts"},
-		"values of environments": {plus(web, "web/values-prod.yaml", "replicas: 4"), 1 + 4, ""}, // both alternatives
-		"values of any name":     {plus(web, "web/values.yaml", "{replicas: 1, agent: {}}", "live/east.yaml", "agent: {enabled: true}"), 1 + 1, ""},
-		"those of a cluster": {plus(web, "set.yaml", argoSet("generators: [{clusters: {}}]", "{{name}}",
-			ownSource("web", "helm: {ignoreMissingValueFiles: true, valueFiles: ['{{name}}.yaml']}"))), 1, "UnknownValues"},
-		"in a kustomization": {plusChart(map[string]string{"kustomization.yaml": "helmCharts: [{name: web, valuesInline: {replicas: 5}}]"}, "charts/web", "web", ""), 5, ""},
-		"of Flux":            {plus(sized, "release.yaml", fluxRelease(inGit)), 3, ""},
+		"values of environments": {plus(web, "web/values-prod.yaml", "replicas: 4"), 1, ""},
+		"in a kustomization":     {plusChart(map[string]string{"kustomization.yaml": "helmCharts: [{name: web, valuesInline: {replicas: 5}}]"}, "charts/web", "web", ""), 5, ""},
+		"of Flux":                {plus(sized, "release.yaml", fluxRelease(inGit)), 3, ""},
 		"with a ConfigMap": {plus(sized, "release.yaml", fluxRelease(inGit+", valuesFrom: [{kind: ConfigMap, name: v}]")+
 			"---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: v}, data: {values.yaml: '{replicas: 6, image: ghcr.io/acme/web:1}'}}"), 6, ""},
 		"with an encrypted Secret": {plus(sized, "release.yaml", fluxRelease(inGit+", valuesFrom: [{kind: Secret, name: v}]")+
@@ -78,14 +75,14 @@ func TestLocalChartsAreRenderedWithTheirValues(t *testing.T) {
 	}
 	p := plannerOf(t, plus(web, "web/values-prod.yaml", "replicas: 4", "mine.yaml", "replicas: 8"))
 	p.env.Helm = plugin.HelmAt(helm)
-	p.ask("-f DIR/web --choose DIR/web/values-prod.yaml"+doubling).expect(t, plugin.ExitOK, 4, "")
-	p.ask("-f DIR --values DIR/mine.yaml"+doubling).expect(t, plugin.ExitOK, 8, "")
+	p.ask("-f DIR/web --values DIR/web/values-prod.yaml"+doubling).expect(t, plugin.ExitOK, 4, "")
+	p.ask("-f DIR/web --values DIR/mine.yaml"+doubling).expect(t, plugin.ExitOK, 8, "")
 }
 
 func TestAChartIsNotCountedWithoutHelm(t *testing.T) {
 	t.Parallel()
 	p := plannerOf(t, chartIn("web", "web", ""))
-	p.ask("-f DIR"+doubling).expect(t, plugin.ExitUnknown, 0, "UnrenderedCharts")
+	p.ask("-f DIR/web"+doubling).expect(t, plugin.ExitUnknown, 0, "UnrenderedCharts")
 	p.expect(plugin.ExitUnknown, plugin.ExitUnknown, "install Helm")
 }
 
@@ -133,7 +130,7 @@ func TestRemoteChartsAreFetchedOnlyWithTheFlag(t *testing.T) {
 				p := plannerOf(t, files)
 				p.env.Helm = helm
 				requests.Store(0)
-				first := p.ask("-f DIR" + doubling)
+				first := p.ask("-f " + filepath.Join("DIR", map[string]string{"a dependency": "web"}[name]) + doubling)
 				if first.codes() != "RemoteSources" || requests.Load() > 0 || !strings.HasSuffix(first.DoFirstCommand, " --fetch") {
 					t.Fatalf("after %d requests, the command is %q, and these are not counted: %+v", requests.Load(), first.DoFirstCommand, first.Input.NotCounted)
 				}

@@ -72,14 +72,12 @@ func TestNoGuessDecidesAVerdictInSilence(t *testing.T) {
 	t.Parallel()
 	in := func(dir string) map[string]string { return archived(t, "guesses", dir) }
 	checkGuesses(t, map[string]guessCase{
-		"pinned-daemonset":      {in("pinned-daemonset"), to200Nodes, plugin.ExitUnknown, 8, 168, "node selector of mounter. Add --assume NodeSelectors=low"},
-		"cron-scaler":           {in("cron-scaler"), to200Nodes, plugin.ExitOK, 10, 10, ""},
-		"other-cluster-overlay": {in("other-cluster-overlay"), to200Nodes + " --choose DIR/web/overlays/shop", plugin.ExitOK, 8, 8, "storage/overlays/tools"},
-		"sync-hooks":            {in("sync-hooks"), to200Nodes, plugin.ExitOK, 88, 88, ""},
-		"same-either-way":       {in("same-either-way"), to200Nodes, plugin.ExitOK, 8, 8, "2 alternatives together"},
-		"mirror-in-repository":  {in("mirror-in-repository"), to200Nodes, plugin.ExitUnknown, 0, 160, "hosts.toml. Add --mirror docker.io"},
-		"late-cronjob":          {in("late-cronjob"), to200Nodes, plugin.ExitOK, 8, 8, "(9 in total)"},
-		"sidecar-first":         {in("sidecar-first"), " --nodes 150 --roll-out", plugin.ExitHold, 150, 150, ""},
+		"pinned-daemonset":     {in("pinned-daemonset"), to200Nodes, plugin.ExitUnknown, 8, 168, "node selector of mounter. Add --assume NodeSelectors=low"},
+		"cron-scaler":          {in("cron-scaler"), to200Nodes, plugin.ExitOK, 10, 10, ""},
+		"sync-hooks":           {in("sync-hooks"), to200Nodes, plugin.ExitOK, 88, 88, ""},
+		"mirror-in-repository": {in("mirror-in-repository"), to200Nodes, plugin.ExitUnknown, 0, 160, "hosts.toml. Add --mirror docker.io"},
+		"late-cronjob":         {in("late-cronjob"), to200Nodes, plugin.ExitOK, 8, 8, "(9 in total)"},
+		"sidecar-first":        {in("sidecar-first"), " --nodes 150 --roll-out", plugin.ExitHold, 150, 150, ""},
 	})
 }
 
@@ -160,53 +158,13 @@ func TestAReleaseMayRenewAnyContainer(t *testing.T) {
 	})
 }
 
-func TestAlternativesNeedAChoiceOnlyIfItMatters(t *testing.T) {
+func TestNamesakesMayBeCopies(t *testing.T) {
 	t.Parallel()
-	// 5 times as many nodes take 4 further pods for each replica.
-	sizes := func(east, west int) map[string]string {
-		return map[string]string{
-			"envs/east/web.yaml": podsOf("Deployment", "web", fmt.Sprint("replicas: ", east, ","), ""),
-			"envs/west/web.yaml": podsOf("Deployment", "web", fmt.Sprint("replicas: ", west, ","), ""),
-		}
-	}
-	invalid := plus(sizes(2, 2), "envs/west/job.yaml", objectOf("batch/v1", "CronJob",
-		"spec: {schedule: never, jobTemplate: {spec: {template: {spec: {containers: [{name: c, image: 'acme/job:1'}]}}}}}"))
 	copies := map[string]string{
 		"new/web.yaml": podsOf("Deployment", "web", "replicas: 16,", ""),
 		"old/web.yaml": strings.Replace(podsOf("Deployment", "web", "replicas: 15,", ""), "acme/web", "acme/site", 1),
 	}
-	overlays := archived(t, "guesses", "other-cluster-overlay")
-	lone := plus(overlays, "web/overlays/blog/kustomization.yaml", overlays["web/overlays/tools/kustomization.yaml"])
-	delete(lone, "web/overlays/tools/kustomization.yaml")
-	checkGuesses(t, map[string]guessCase{
-		"one is too large":         {sizes(2, 30), to200Nodes, plugin.ExitUnknown, 8, 128, "Add --choose"},
-		"only both together":       {sizes(15, 15), to200Nodes, plugin.ExitUnknown, 60, 120, "which alternative"},
-		"both are too large":       {sizes(26, 30), to200Nodes, plugin.ExitHold, 104, 120, "those of DIR/envs/west"},
-		"accepted":                 {plus(sizes(26, 30), "a.yaml", podsOf("Deployment", "a", "", "")), to200Nodes + " --accept Alternatives", plugin.ExitOK, 4, 4, ""},
-		"copies with other images": {copies, to200Nodes, plugin.ExitUnknown, 60, 124, "workloads of one name"},
-		"one cannot be simulated":  {invalid, to200Nodes, plugin.ExitUnknown, 0, 0, "not everything is counted"},
-		"an overlay of one":        {overlays, to200Nodes, plugin.ExitUnknown, 8, 176, "Add --choose"},
-		"that one is chosen":       {overlays, to200Nodes + " --choose DIR/web/overlays/tools", plugin.ExitHold, 168, 168, ""},
-		"it has no known rival":    {lone, to200Nodes + " --choose DIR/web/overlays/shop", plugin.ExitUnknown, 8, 168, "overlay DIR/storage/overlays/tools"},
-	})
-}
-
-func TestOneNameChoosesTheOverlaysOfManyApplications(t *testing.T) {
-	t.Parallel()
-	files := map[string]string{}
-	for i := range 12 {
-		name := fmt.Sprint("app", i)
-		files = plus(files, name+"/base/kustomization.yaml", "resources: [a.yaml]", name+"/base/a.yaml", appOf(name, 1),
-			name+"/overlays/east/kustomization.yaml", "resources: [../../base]",
-			name+"/overlays/west/kustomization.yaml", "resources: [../../base]\nreplicas: [{name: "+name+", count: 2}]")
-	}
-	p := plannerOf(t, files)
-	for i, a := range p.ask("-f DIR" + doubling).Alternatives {
-		if want := " --choose " + []string{"east", "west"}[i]; !strings.HasSuffix(a.Command, p.dir+want) {
-			t.Errorf("%s, want only%s", a.Command, want)
-		}
-		p.ask(a.Command).expect(t, plugin.ExitOK, int64(12*(i+1)), "")
-	}
+	guessCase{copies, to200Nodes, plugin.ExitUnknown, 60, 124, "workloads of one name"}.check(t)
 }
 
 func TestWhatTheInputSetsUpIsNotAdvisedAgain(t *testing.T) {
@@ -214,7 +172,8 @@ func TestWhatTheInputSetsUpIsNotAdvisedAgain(t *testing.T) {
 	const login = "---\n{apiVersion: v1, kind: Secret, metadata: {name: hub}, type: kubernetes.io/dockerconfigjson, " +
 		`stringData: {.dockerconfigjson: '{"auths": {"https://index.docker.io/v1/": {"auth": "RVhBTVBMRQ=="}}}'}}`
 	guessCase{besideWeb(podsOf("DaemonSet", "agent", "", "") + login), to200Nodes, plugin.ExitUnknown, 0, 168, "Add --login for a free account, --login=paid"}.check(t)
-	guessCase{besideWeb(podsOf("DaemonSet", "agent", "", "imagePullSecrets: [{name: a}],")), to200Nodes, plugin.ExitUnknown, 0, 168, "set up in Secret/a"}.check(t)
+	// The 8 new pods of web have no pull secret.
+	guessCase{besideWeb(podsOf("DaemonSet", "agent", "", "imagePullSecrets: [{name: a}],")), to200Nodes, plugin.ExitUnknown, 8, 168, "set up in Secret/a"}.check(t)
 
 	// The pulls fail at ECR Public, with the mirror of Docker Hub or without it.
 	p := plannerOf(t, plus(archived(t, "guesses", "mirror-in-repository"), "cni.yaml", daemonSetOf("cni", "public.ecr.aws/acme/cni:1")))

@@ -150,7 +150,7 @@ func TestInputsThatOnceHeldWrongly(t *testing.T) {
 		"-f DIR/repositories/same-name.yaml" + fivefold:                                {plugin.ExitUnknown, 40, "RedefinedWorkloads"},
 		"-f - -f DIR/repositories/small.yaml" + fivefold:                               {plugin.ExitUnknown, 8, "EmptyInput"},
 		"-f DIR/repositories/remote-task.yaml" + fivefold:                              {plugin.ExitUnknown, 0, "UnknownPods"},
-		"-f DIR/repositories/patched -R" + fivefold:                                    {plugin.ExitOK, 8, ""},
+		"-f DIR/repositories/patched/prod -R" + fivefold:                               {plugin.ExitOK, 8, ""},
 		"-f DIR/repositories/operator-only.yaml" + fivefold:                            {plugin.ExitUnknown, 0, "OperatorImages"},
 		"-f DIR/repositories/chart -f DIR/repositories/chart-rendered.yaml" + fivefold: {plugin.ExitOK, 40, ""},
 		"-f DIR/repositories/repo" + fivefold:                                          {plugin.ExitOK, 8, ""},
@@ -175,7 +175,11 @@ func TestEveryKustomizationThatIsMeantIsBuilt(t *testing.T) {
 		"-f DIR/tree -R":                   {"web"},
 		"-k DIR/two/big -k DIR/two/little": {"big", "little"},
 	} {
-		got := newPlanner(t, "testdata/planning/repositories").ask(flags + " --nodes 40 --grow-to 200")
+		p := newPlanner(t, "testdata/planning/repositories")
+		got := p.ask(flags + " --nodes 40 --grow-to 200")
+		if got.codes() == undeployed {
+			got = p.ask(got.DoFirstCommand)
+		}
 		for _, name := range want {
 			if got.code != plugin.ExitHold || !slices.ContainsFunc(got.Causes, func(c report.PullCause) bool { return c.Workload == name }) {
 				t.Errorf("%s: exit code %d with the causes %+v, want %d with %s", flags, got.code, got.Causes, plugin.ExitHold, name)

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
-	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -70,8 +69,8 @@ func TestOnlyWhatMayStartPodsIsAnObstacle(t *testing.T) {
 
 		"an encrypted Secret":     {decrypted(ksops, secret), 1, ""},
 		"a generator of Secrets":  {decrypted(objectOf("viaduct.ai/v1", "ksops", "secretFrom: [{metadata: {name: a}, envs: [a.enc.yaml]}]"), "a: ENC[a]"), 1, ""},
-		"an encrypted kind":       {decrypted(ksops, "{apiVersion: 'ENC[a]', kind: 'ENC[a]', sops: {}}"), 1, "UnknownKinds UnrenderedManifests"},
-		"a workload after it":     {decrypted(ksops, secret+"\n"+appOf("a", 9)), 1, "PossibleExamples UnrenderedManifests"},
+		"an encrypted kind":       {decrypted(ksops, "{apiVersion: 'ENC[a]', kind: 'ENC[a]', sops: {}}"), 1, "UnrenderedManifests"},
+		"a workload after it":     {decrypted(ksops, secret+"\n"+appOf("a", 9)), 1, "UnrenderedManifests"},
 		"a directory of builtins": {configured(objectOf("builtin", "ReplicaCountTransformer", "replica: {name: web, count: 4}, fieldSpecs: [{kind: Deployment, path: spec/replicas}]")), 4, ""},
 		"one of plugins":          {configured(objectOf("acme.test/v1", "Injector", "spec: {}")), 1, "UnrenderedManifests"},
 		"one that names itself":   {plus(one, "kustomization.yaml", "resources: [web.yaml]\ngenerators: [.]"), 1, "UnrenderedManifests"},
@@ -121,7 +120,6 @@ func TestWhatAFailedCommandLeftIsNotCounted(t *testing.T) {
 func TestValuesAndVariablesAreNotOverlooked(t *testing.T) {
 	t.Parallel()
 	chart := plus(chartIn("web", "web", ""), "web/values.yaml", "{replicas: 1, service: {port: 80}}", "web/templates/a.yaml", "{{ if .Values.agent }}{{ end }}", "web/shop.yaml", "replicas: 5")
-	plain := plus(chart, "web/shop.yaml", "# none")
 	argo := func(helm string) map[string]string {
 		return plus(chart, "app.yaml", argoApp("shop", ownSource("web", "helm: {ignoreMissingValueFiles: true, "+helm+"}")))
 	}
@@ -132,12 +130,6 @@ func TestValuesAndVariablesAreNotOverlooked(t *testing.T) {
 		return map[string]string{"web.yaml": appOf("web", 1), "a/a.yaml": appOf("a", "${A:=2}"), "k.yaml": fluxKustomization("a", "path: a, postBuild: {"+postBuild+"}")}
 	}
 	checkAll(t, map[string]repositoryCase{
-		// The chart with each of these files is an alternative to the chart without it, and both are counted.
-		"a key that only a template reads": {plus(plain, "web/east.yaml", "{agent: true, a: b, c: d}"), 1 + 1, ""},
-		"values in JSON":                   {plus(plain, "web/east.json", `{"replicas": 3, "a": "b"}`), 1 + 3, ""},
-		"a switch among other keys":        {plus(plain, "live/east.yaml", "{replicas: 3, a: b, c: d}"), 1 + 3, ""},
-		"the settings of a program":        {plus(plain, "etc/otel.yaml", "{service: {pipelines: {}}, receivers: {}, exporters: {}}"), 1, ""},
-
 		"the name of an Application":    {argo("valueFiles: ['$ARGOCD_APP_NAME.yaml']"), 5, ""},
 		"a commit as a tag":             {argo("parameters: [{name: image.tag, value: '$ARGOCD_APP_REVISION'}]"), 1, ""},
 		"a commit as a file":            {argo("valueFiles: ['${ARGOCD_APP_REVISION}.yaml']"), 1, "UnknownValues"},
@@ -182,137 +174,22 @@ func TestLocalObjectsCountBesideARemoteBase(t *testing.T) {
 	}
 }
 
-// Flux deploys 2 replicas to prod.
-func TestAChoiceLeavesOutWhatItDoesNotReach(t *testing.T) {
-	t.Parallel()
-	cluster := func(name string) string {
-		return fluxKustomization("flux-system", "path: clusters/"+name) + fluxKustomization("apps", "path: apps/"+name)
-	}
-	fleet := map[string]string{
-		"clusters/prod/all.yaml": cluster("prod"), "apps/prod/a.yaml": appOf("a", 2),
-		"clusters/staging/all.yaml": cluster("staging"), "apps/staging/a.yaml": appOf("a", 1),
-	}
-	unknown := objectOf("acme.test/v1", "Agent", "spec: {}")
-	mention := objectOf("v1", "ConfigMap", "data: {image: 'acme/agent:1'}")
-	const script = "helm install a vendor/a"
-	for name, tc := range map[string]struct {
-		more  []string
-		codes string
-	}{
-		"a workload":                 {[]string{"old/a.yaml", appOf("b", 9)}, ""},
-		"an unknown kind":            {[]string{"old/a.yaml", unknown}, ""},
-		"a patch":                    {[]string{"patches/a.yaml", objectOf("apps/v1", "Deployment", "spec: {replicas: 2}")}, ""},
-		"a template":                 {[]string{"lib/a.jsonnet", "{}"}, ""},
-		"a submodule":                {[]string{".gitmodules", "path = lib"}, ""},
-		"an example":                 {[]string{"examples/a.yaml", appOf("b", 9)}, ""},
-		"a script of staging":        {[]string{"clusters/staging/up.sh", script}, ""},
-		"a script of all":            {[]string{"bootstrap/up.sh", script}, "UnreadFiles"},
-		"a helmfile":                 {[]string{"bootstrap/helmfile.yaml", "releases: [{name: cni, chart: vendor/cni}]"}, "UnrenderedManifests"},
-		"an unknown kind in reach":   {[]string{"apps/prod/b.yaml", unknown}, "UnknownKinds"},
-		"a submodule in reach":       {[]string{".gitmodules", "path = apps/prod/lib"}, "UnreadFiles"},
-		"an image that both mention": {[]string{"a/b.yaml", mention, "apps/prod/b.yaml", mention}, "UncountedImages"},
-		"a mistaken PullBudget":      {[]string{"pace/a.yaml", objectOf("pullpace.dev/v1alpha1", "PullBudget", "spec: {limit: 1}")}, "InvalidPaceObjects"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			got, code := plannerOf(t, plus(fleet, tc.more...)).ask("-f DIR --choose DIR/clusters/prod"+doubling), plugin.ExitOK
-			if tc.codes != "" {
-				code = plugin.ExitUnknown
-			}
-			got.expect(t, code, 2, tc.codes)
-			if code == plugin.ExitOK && !strings.Contains(got.Summary, "leaves out 1 place that nothing in the input deploys") {
-				t.Errorf("the verdict does not say what it leaves out: %s", got.Summary)
-			}
-		})
-	}
-	plannerOf(t, plus(fleet, "old/a.yaml", appOf("b", 9))).ask("-f DIR --choose DIR/clusters/prod --choose DIR/old"+doubling).expect(t, plugin.ExitOK, 11, "")
-}
-
-func TestAnUnusedBaseIsNotSimulated(t *testing.T) {
-	t.Parallel()
-	parts := func(dir string) map[string]string {
-		return map[string]string{
-			dir + "/web/kustomization.yaml": "resources: [a.yaml]", dir + "/web/a.yaml": appOf("web", 1),
-			dir + "/old/kustomization.yaml": "resources: [a.yaml]", dir + "/old/a.yaml": appOf("old", 9),
-		}
-	}
-	checkAll(t, map[string]repositoryCase{
-		"among bases":         {plus(parts("k8s/bases"), "live/kustomization.yaml", "resources: [../k8s/bases/web]"), 1, "PossibleExamples"},
-		"below the base":      {plus(parts("base"), "base/kustomization.yaml", "resources: [web]", "live/kustomization.yaml", "resources: [../base]"), 1, "PossibleExamples"},
-		"commented out":       {plus(parts("apps"), "apps/kustomization.yaml", "resources:\n- web\n# - old"), 1, "PossibleExamples"},
-		"without any overlay": {parts("base"), 1 + 9, ""},
-		"applied one by one":  {plus(parts("apps"), "live/kustomization.yaml", "resources: [../apps/web]"), 1 + 9, ""},
-	})
-}
-
-func TestAChoiceRulesOutTheRootsThatItCovers(t *testing.T) {
-	t.Parallel()
-	p := plannerOf(t, map[string]string{
-		"full/all.yaml": appOf("a", 1) + appOf("b", 1) + appOf("c", 1), "quick/all.yaml": appOf("a", 1), "agent/all.yaml": appOf("agent", 1),
-	})
-	p.ask("-f DIR --choose DIR/full"+doubling).expect(t, plugin.ExitOK, 3+1, "")
-}
-
-// releasesOf replaces Helm by a function that renders one replica, and records the names of the releases.
-func releasesOf(p *planner) (names func() []string) {
-	var all []string
-	p.env.Helm = func(_ context.Context, _ []byte, args ...string) ([]byte, error) {
-		all = append(all, args[len(args)-2])
-		return []byte(appOf("web", 1)), nil
-	}
-	return func() []string { return all }
-}
-
-func TestOnlyWhatIsChosenIsRendered(t *testing.T) {
-	t.Parallel()
-	chart := chartIn("charts/web", "web", "")
-	inflated := func(name string) string {
-		return "helmGlobals: {chartHome: ../../charts}\nhelmCharts: [{name: web, releaseName: " + name + "}]"
-	}
-	release := func(name string) string {
-		return fluxRelease("releaseName: " + name + ", chart: {spec: {chart: charts/web, sourceRef: {kind: GitRepository, name: flux-system}}}")
-	}
-	for choice, files := range map[string]map[string]string{
-		"overlays/prod":        plus(chart, "overlays/prod/kustomization.yaml", inflated("web"), "overlays/staging/kustomization.yaml", inflated("other")),
-		"charts/web/east.yaml": plus(chart, "charts/web/east.yaml", "replicas: 2", "charts/web/west.yaml", "replicas: 3"),
-		"clusters/east": plus(chart, "clusters/east/a.yaml", fluxKustomization("a", "path: apps/east"), "apps/east/a.yaml", release("web"),
-			"clusters/west/a.yaml", fluxKustomization("a", "path: apps/west"), "apps/west/kustomization.yaml", inflated("other"), "apps/old/kustomization.yaml", inflated("old")),
-	} {
-		p := plannerOf(t, files)
-		releases := releasesOf(p)
-		p.ask("-f DIR --choose DIR/"+choice+doubling).expect(t, plugin.ExitOK, 1, "")
-		if got := releases(); !slices.Equal(got, []string{"web"}) {
-			t.Errorf("--choose %s renders %v", choice, got)
-		}
-	}
-}
-
-// An outline cannot tell that the second overlay runs another program, so that overlay must be built.
-func TestOverlaysOfOneBaseAddUpIfTheirImagesDiffer(t *testing.T) {
-	t.Parallel()
-	p := plannerOf(t, map[string]string{
-		"base/kustomization.yaml": "resources: [web.yaml]", "base/web.yaml": appOf("web", 2), "a/kustomization.yaml": "resources: [../base]",
-		"b/kustomization.yaml": "resources: [../base]\nnamePrefix: b-\nimages: [{name: ghcr.io/acme/web, newName: ghcr.io/acme/worker}]",
-	})
-	p.ask("-f DIR --choose DIR/a"+doubling).expect(t, plugin.ExitOK, 4, "")
-}
-
 // The counted DaemonSet pulls on 20 new nodes. That leaves 80 of Docker Hub's 100 pulls, for 4 more.
 func TestCannotTellBeginsWithTheMargin(t *testing.T) {
 	t.Parallel()
 	p := plannerOf(t, map[string]string{
-		"agent.yaml": daemonSetOf("agent", "acme/agent:1"), "examples/a.yaml": appOf("a", 1), "up.sh": "helm install a vendor/a",
+		"agent.yaml": daemonSetOf("agent", "acme/agent:1"), "a.jsonnet": "{}",
 		"more.yaml": objectOf("acme.test/v1", "Agent", "spec: {}") + objectOf("autoscaling/v2", "HorizontalPodAutoscaler", "spec: {maxReplicas: 2, scaleTargetRef: {kind: Deployment, name: none}}") +
 			argoApp("a", "source: {repoURL: 'https://charts.test', chart: a}"),
 	})
 	p.run("plan", "-f", p.dir, "--nodes", "20", "--grow-to", "40")
-	said := strings.Join(strings.Fields(p.out.String()), " ")
+	said := strings.Join(strings.Fields(strings.ReplaceAll(p.out.String(), p.dir, "DIR")), " ")
 	const begins = "Cannot tell whether the pulls succeed: the counted part uses 20 of 100 pulls at Docker Hub, which leaves 80, but not everything is counted. " +
-		"4 further DaemonSets from Docker Hub would fit, but no more. not counted "
+		"This covers 1 workload from DIR. 4 further DaemonSets from Docker Hub would fit, but no more. not counted "
 	if !strings.HasPrefix(said, begins) || strings.Count(p.out.String(), "\nnot counted ") != 3 || strings.Count(said, "kubectl pace") != 1 || strings.Contains(said, "or accept") {
 		t.Errorf("want the margin, three obstacles and one step:\n%s", &p.out)
 	}
-	if strings.Contains(said, "examples") || strings.Contains(said, "autoscaler") {
+	if strings.Contains(said, "autoscaler") {
 		t.Errorf("it names an obstacle that matters less:\n%s", &p.out)
 	}
 	for flags, want := range map[string]string{" --grow-to 80": "0 false", " --grow-to 40 --login=paid": "10 true"} {
@@ -325,8 +202,8 @@ func TestCannotTellBeginsWithTheMargin(t *testing.T) {
 
 func TestNoDaemonSetIsMissedUnlessAllIsRead(t *testing.T) {
 	t.Parallel()
-	p := plannerOf(t, map[string]string{"web/a.yaml": appOf("web", 1), "examples/a.yaml": daemonSetOf("agent", "acme/agent:1")})
-	for flags, want := range map[string]bool{"DIR/web": true, "DIR": false, "DIR --accept PossibleExamples": false, "DIR --choose DIR/web": false} {
+	p := plannerOf(t, map[string]string{"web/a.yaml": appOf("web", 1), "agent.jsonnet": "{}"})
+	for flags, want := range map[string]bool{"DIR/web": true, "DIR": false, "DIR --accept UnreadFiles": false} {
 		p.ask("-f " + flags + doubling)
 		if says := strings.Contains(strings.ToLower(p.out.String()), "no daemonset"); says != want {
 			t.Errorf("-f %s: whether it says so is %t", flags, says)
@@ -355,7 +232,7 @@ func TestALongRenderingShowsItsProgress(t *testing.T) {
 	stderr, ticks, began := &firstLine{written: make(chan struct{})}, make(chan time.Time), time.Now()
 	var seconds atomic.Int64
 	env := p.env
-	env.Args = []string{"kubectl-pace", "plan", "-f", p.dir, "--nodes", "4", "--grow-to", "8"}
+	env.Args = []string{"kubectl-pace", "plan", "-f", p.dir + "/web", "--nodes", "4", "--grow-to", "8"}
 	env.Terminal = true
 	env.Out = &p.out
 	env.Err = stderr

@@ -47,7 +47,7 @@ func helmPlannerOf(t *testing.T, files map[string]string) *planner {
 }
 
 // runPrinted runs every command of an answer, while downloads fail and other tools print nothing. None may then lose a pull, or
-// give an all-clear unless it is a choice.
+// give an all-clear unless it names the parts of a directory.
 func (p *planner) runPrinted(a answer) {
 	p.t.Helper()
 	offline := newPlanner(p.t, p.dir)
@@ -61,11 +61,6 @@ func (p *planner) runPrinted(a answer) {
 	for _, e := range a.Input.NotCounted {
 		texts = append(texts, e.Command, e.Reason)
 	}
-	for _, alternative := range a.Alternatives {
-		if a.code == plugin.ExitUnknown { // a verdict counts alternatives that a choice leaves out
-			texts = append(texts, alternative.Command)
-		}
-	}
 	for _, text := range slices.Compact(slices.Sorted(slices.Values(texts))) {
 		i := strings.Index(text, "kubectl pace plan ")
 		if i < 0 {
@@ -75,11 +70,7 @@ func (p *planner) runPrinted(a answer) {
 			continue // kustomize cannot be kept from the network
 		}
 		got := offline.ask(text[i:])
-		isChoice := strings.Contains(text, "--choose") && !strings.Contains(text, "--accept")
-		if len(a.Alternatives) == 0 && got.code == plugin.ExitOK && !strings.Contains(got.Summary, "that nothing in the input deploys") {
-			p.t.Errorf("%s does not say what it leaves out: %s", text, got.Summary)
-		}
-		if got.Verdict.Pulls < a.Verdict.Pulls || got.code == plugin.ExitOK && !isChoice {
+		if got.Verdict.Pulls < a.Verdict.Pulls || got.code == plugin.ExitOK && a.codes() != undeployed {
 			p.t.Errorf("%s exits with code %d, and counts %d of %d pulls", text, got.code, got.Verdict.Pulls, a.Verdict.Pulls)
 		}
 	}
@@ -106,7 +97,7 @@ func TestRepositoriesThatOnceGotAWrongAnswer(t *testing.T) {
 		{name: "rollout/dropped-field", code: short, pulls: 152},
 		{name: "rollout/cluster-facts", flags: "-f DIR --assume AutoscalerMaximum=low", code: short, pulls: 132}, // measured with `helm template --api-versions`; some pods share a node
 		{name: "rollout/encrypted-values", code: unknown, pulls: 4, codes: "UnknownValues"},
-		{name: "rollout/shared-link", flags: "-f DIR --choose DIR/envs/prod", more: []string{"envs/prod/agent.yaml", "-> ../staging/agent.yaml"}, code: short, pulls: 153},
+		{name: "rollout/shared-link", flags: "-f DIR/envs/prod", more: []string{"envs/prod/agent.yaml", "-> ../staging/agent.yaml"}, code: short, pulls: 153},
 		{name: "rollout/absent-content", code: unknown, pulls: 2, codes: "UnreadFiles", says: "submodule"},
 		{name: "rollout/tool-folder", code: short, pulls: 152},
 		{name: "rollout/one-label", code: unknown, pulls: 1, codes: "RemoteSources"},
@@ -115,11 +106,9 @@ func TestRepositoriesThatOnceGotAWrongAnswer(t *testing.T) {
 		{name: "rollout/ignore-file", code: ok, pulls: 2, says: "is ignored by Flux"},
 		{name: "rollout/ordinary-refused", code: ok, pulls: 4},
 		{name: "rollout/password-in-error", code: unknown, pulls: 2, codes: "InvalidManifests", says: "api.yaml: line 17: is not valid YAML"},
-		{name: "rollout/values-overlooked", code: unknown, codes: "Alternatives"},
-		{name: "rollout/values-overlooked", flags: "-f DIR --choose DIR/chart/prod.yaml", code: short, pulls: 152},
+		{name: "rollout/values-overlooked", flags: "-f DIR/chart --values DIR/chart/prod.yaml", code: short, pulls: 152},
 		{name: "rollout/argo-variable", code: short, pulls: 132},
 		{name: "rollout/failed-output", code: unknown, pulls: 2, codes: "FailedCommands", says: "line 1 of .*agents.yaml"},
-		{name: "rollout/other-installer", code: unknown, pulls: 2, codes: "UnreadFiles", says: "install.sh: applies vendor/agent in line 2"},
 		{name: "rollout/built-in-refused", code: ok, pulls: 2},
 		{name: "rollout/address-as-image", code: ok, pulls: 2},
 		{name: "rollout/command-fails", code: unknown, pulls: 4, codes: "MisnamedKustomizations", says: "Rename the file to kustomization.yaml"},
@@ -133,25 +122,24 @@ func TestRepositoriesThatOnceGotAWrongAnswer(t *testing.T) {
 		{name: "scale-up/same-repository-name", code: unknown, pulls: 8, codes: "OtherRepositories", says: "--checkout"},
 		{name: "scale-up/same-repository-name", more: []string{".git/config", "url = git@git.example.invalid:acme/deploy.git"}, code: unknown, pulls: 8, codes: "OtherRepositories"},
 		{name: "scale-up/unseen-source", code: unknown, pulls: 8, codes: "UnreadFiles"},
-		{name: "scale-up/switched-off", code: unknown, pulls: 8, codes: "PossibleExamples", says: "is not reached from"},
-		{name: "scale-up/switched-off", flags: "-f DIR --choose DIR/apps/logs", code: short, pulls: 168},
-		{name: "scale-up/choice-ignored", flags: "-f DIR/repo --choose DIR/repo/sensor/small.yaml --checkout https://git.example.invalid/vendor/sensor=DIR/sensor", code: ok, pulls: 16},
+		{name: "scale-up/switched-off", code: unknown, codes: undeployed, says: "apps/logs"},
+		{name: "scale-up/switched-off", flags: "-f DIR/clusters/prod", code: ok, pulls: 8},
+		{name: "scale-up/switched-off", flags: "-f DIR/clusters/prod -f DIR/apps/logs", code: short, pulls: 168},
 		{name: "scale-up/wrong-headline", code: short, pulls: 164, says: "Pods would wait: 160 pulls are needed, and Docker Hub"},
 		{name: "scale-up/remedy-for-a-part", code: short, pulls: 160, codes: "UncountedImages", says: `"doFirst": "Set up a pull-through cache.*for the counted part`},
 		{name: "scale-up/failing-command", code: unknown, pulls: 8, codes: "InvalidManifests"},
 		{name: "scale-up/missing-secret-file", code: short, pulls: 160},
 		{name: "scale-up/false-alarm", code: ok, pulls: 8},
 		{name: "scale-up/helper-image", code: ok, pulls: 8 + 4 + 1, says: "(?s)uses 8 of 100 pulls.*HelperPods.*cert-manager-acmesolver: 1 pod"},
-		{name: "scale-up/unused-base", code: unknown, pulls: 8, codes: "PossibleExamples", says: "base/retired"},
-		{name: "scale-up/unused-base", flags: "-f DIR --choose DIR/overlays/prod", code: ok, pulls: 8},
+		{name: "scale-up/unused-base", code: unknown, codes: undeployed, says: "base/retired"},
+		{name: "scale-up/unused-base", flags: "-f DIR/overlays/prod", code: ok, pulls: 8},
 		{name: "scale-up/patched-remote", code: short, pulls: 160, codes: "RemoteSources"},
-		{name: "scale-up/other-cluster", flags: "-f DIR --choose DIR/clusters/prod", code: ok, pulls: 8},
-		{name: "scale-up/no-daemonset", code: short, pulls: 160, says: "the same for 2 alternatives"},
-		{name: "scale-up/no-daemonset", flags: "-f DIR --choose DIR/overlays/staging", code: short, pulls: 160},
+		{name: "scale-up/other-cluster", flags: "-f DIR/clusters/prod", code: ok, pulls: 8},
+		{name: "scale-up/no-daemonset", flags: "-f DIR/overlays/staging", code: short, pulls: 160},
 		{name: "scale-up/secrets", code: ok, pulls: 8},
 		{name: "scale-up/podless-kind", code: ok, pulls: 8},
 		{name: "scale-up/no-image", code: ok, pulls: 8},
-		{name: "scale-up/flux-path", code: short, pulls: 160},
+		{name: "scale-up/flux-path", more: []string{".git/HEAD", "ref: refs/heads/main"}, code: short, pulls: 160},
 		{name: "scale-up/warnings", code: ok, pulls: 12},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
@@ -159,6 +147,9 @@ func TestRepositoriesThatOnceGotAWrongAnswer(t *testing.T) {
 			event, dir, _ := strings.Cut(tc.name, "/")
 			p := helmPlannerOf(t, plus(archived(t, event, dir), tc.more...))
 			got := p.ask(cmp.Or(tc.flags, "-f DIR") + events[event])
+			if got.codes() == undeployed && tc.codes != undeployed { // the case is about all parts together
+				got = p.ask(got.DoFirstCommand)
+			}
 			got.expect(t, tc.code, tc.pulls, tc.codes)
 			if !regexp.MustCompile(tc.says).Match(p.out.Bytes()) || strings.Contains(tc.flags, "--accept") && got.Verdict.Margin.Nodes > 0 {
 				t.Errorf("want %q, and no margin in nodes with --accept:\n%s", tc.says, &p.out)
@@ -178,24 +169,13 @@ func TestWhatARenderingLacksIsReported(t *testing.T) {
 		return fluxRelease("chart: {spec: {chart: ./web, sourceRef: {kind: GitRepository, name: flux-system}}}, " + spec)
 	}
 	for name, tc := range map[string]repositoryCase{
-		"a pointer of LFS":     {plus(one, "a/a.yaml", "version https://git-lfs.github.com/spec/v1\noid sha256:0\nsize 9\n"), 1, "UnreadFiles"},
-		"a link as text":       {plus(one, "a/a.yaml", "../b/agent.yaml"), 1, "UnreadFiles"},
-		"a link to nothing":    {plus(one, "agents", "-> ../none"), 1, "UnreadFiles"},
-		"git-crypt":            {plus(one, "a/a.yaml", "\x00GITCRYPT\x00abc"), 1, "UnreadFiles"},
-		"a whole submodule":    {plus(one, ".gitmodules", "\tpath = a\r\n", "a/a.yaml", appOf("a", 2)), 3, ""},
-		"a link to an example": {plus(one, "examples/a/a.yaml", appOf("a", 2), "a", "-> examples/a"), 3, ""},
-		"names of two stages":  {map[string]string{"dev-portal/a.yaml": appOf("a", 2), "qa-bot/b.yaml": appOf("b", 3)}, 5, ""},
-		"an app that no Application has": {plus(one, "root.yaml", argoApp("root", ownSource("apps", "")), "apps/a.yaml", argoApp("a", ownSource("a", "")),
-			"a/a.yaml", appOf("a", 2), "b/b.yaml", appOf("b", 9)), 3, "PossibleExamples"},
-		"a Kustomization that is switched off": {map[string]string{
-			"cluster/apps.yaml": fluxKustomization("apps", "path: apps"), "apps/kustomization.yaml": "resources: [a/ks.yaml]",
-			"apps/a/ks.yaml": fluxKustomization("a", "path: apps/a/app"), "apps/a/app/a.yaml": appOf("a", 2),
-			"apps/b/ks.yaml": fluxKustomization("b", "path: apps/b/app"), "apps/b/app/b.yaml": appOf("b", 9),
-		}, 2, "PossibleExamples"},
-		"an Application beside those in use": {map[string]string{
-			"argo/kustomization.yaml": "resources: [a.yaml]", "argo/a.yaml": argoApp("a", ownSource("a", "")), "a/a.yaml": appOf("a", 2),
-			"argo/off/b.yaml": argoApp("b", ownSource("b", "")), "b/b.yaml": appOf("b", 9),
-		}, 2, "PossibleExamples"},
+		"a pointer of LFS":         {plus(one, "a/a.yaml", "version https://git-lfs.github.com/spec/v1\noid sha256:0\nsize 9\n"), 1, "UnreadFiles"},
+		"a link as text":           {plus(one, "a/a.yaml", "../b/agent.yaml"), 1, "UnreadFiles"},
+		"a link to nothing":        {plus(one, "agents", "-> ../none"), 1, "UnreadFiles"},
+		"git-crypt":                {plus(one, "a/a.yaml", "\x00GITCRYPT\x00abc"), 1, "UnreadFiles"},
+		"a whole submodule":        {plus(one, ".gitmodules", "\tpath = a\r\n", "a/a.yaml", appOf("a", 2)), 3, ""},
+		"a link to an example":     {plus(one, "examples/a/a.yaml", appOf("a", 2), "a", "-> examples/a"), 3, ""},
+		"names of two stages":      {map[string]string{"dev-portal/a.yaml": appOf("a", 2), "qa-bot/b.yaml": appOf("b", 3)}, 5, ""},
 		"overrides of Argo CD":     {map[string]string{"a.yaml": argoApp("a", ownSource("a", "")), "a/a.yaml": appOf("a", 2), "a/.argocd-source.yaml": "{}"}, 2, "UnknownValues"},
 		"a function of a variable": {map[string]string{"a/a.yaml": appOf("a", "${A%x}"), "k.yaml": fluxKustomization("a", "path: a, postBuild: {substitute: {A: 3x}}")}, 3, ""},
 
@@ -266,8 +246,9 @@ func TestTenTimesTheKustomizationsTakeTenTimesTheWork(t *testing.T) {
 			files["cluster/"+name+".yaml"] = fluxKustomization(name, "path: apps/"+name+", postBuild: {substituteFrom: [{kind: ConfigMap, name: vars}]}")
 		}
 		p := plannerOf(t, files)
-		// The mistaken choice ends the command after the rendering, and before the simulation.
-		return testing.AllocsPerRun(1, func() { p.expect(p.run("plan", "-f", p.dir, "--nodes", "9", "--choose", "none"), plugin.ExitUsage) })
+		// Values without a chart end the command after the rendering, and before the simulation.
+		args := []string{"plan", "-f", p.dir + "/cluster", "--nodes", "9", "--values", p.dir + "/apps/s0/app.yaml"}
+		return testing.AllocsPerRun(1, func() { p.expect(p.run(args...), plugin.ExitUsage) })
 	}
 	if ratio := work(400) / work(40); ratio > 15 {
 		t.Errorf("they take %.1f times the allocations, want at most 15", ratio)

@@ -55,7 +55,7 @@ func TestCostSumsUpSkippedObjectsAndNamesTheImagesOfEachNode(t *testing.T) {
 	const service = "---\napiVersion: v1\nkind: Service\nmetadata: {name: api}\n"
 	h := simulateHarness(t, map[string]string{"a.yaml": shopFiles + service, "b.yaml": service})
 	h.env.Connect = withoutKubeconfig
-	h.expect(h.run("cost", "-f", "a.yaml", "-f", "b.yaml"), ExitOK, "each node", "ghcr.io/acme/logs:1")
+	h.expect(h.run("cost", "-f", "a.yaml", "-f", "b.yaml"), ExitUnknown, "each node", "ghcr.io/acme/logs:1")
 	if got, want := h.err.String(), "2 objects are skipped, because no container with an image was found: Service (2)\n"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}

@@ -42,6 +42,7 @@ type Cluster struct {
 	DisruptionBudgets []policyv1.PodDisruptionBudget
 	Autoscalers       []autoscalingv2.HorizontalPodAutoscaler
 	Claims            []corev1.PersistentVolumeClaim
+	PullSecrets       sets.Set[kubeworkload.Owner] // those that exist, by namespace and name; nil if that is not known
 	Budgets           []v1alpha1.PullBudget
 	Policies          []v1alpha1.PacePolicy // the oldest first
 	Kubelets          map[string]Kubelet    // configurations of some kubelets, by node
@@ -55,6 +56,7 @@ type capture struct {
 	Cluster
 	names             Names
 	secretHosts       map[kubeworkload.Owner][]string // the registries of the pull secrets in manifests
+	hasAnonymousPods  bool                            // the login of the plan applies only to hubAccount
 	rules             *ruleset.Rules
 	pools             []*pool // pools of the nodes that ordinary pods may use
 	nodes             map[string]*pool

@@ -29,7 +29,7 @@ func (s *capture) decideFor(w *workload, code guess.Code, usual guess.Side) gues
 }
 
 func mayDropDaemonSet(g guess.Guess) bool {
-	return g.Side == guess.Low && (g.Code == guess.NodeSelectors || g.Code == guess.OtherOverlays)
+	return g.Side == guess.Low && g.Code == guess.NodeSelectors
 }
 
 // pathName returns what the scenario calls a file or a directory.
@@ -50,19 +50,6 @@ func (s *capture) assumeGuesses() {
 				Objects: distinct(view.Each(taken, func(g guess.Guess) string { return g.Subject })),
 				Action:  "To change that, use --assume " + string(wording.Code) + "=" + string(side.Opposite()) + ".",
 			})
-		}
-	}
-}
-
-// dropOtherOverlays leaves out, in the low reading, what only an overlay for another cluster may deploy.
-func (s *capture) dropOtherOverlays() {
-	for _, w := range s.sortedWorkloads() {
-		if w.overlay == "" {
-			continue
-		}
-		g := guess.Guess{Code: guess.OtherOverlays, Subject: s.pathName(w.overlay), Workload: w.name}
-		if s.decide(g, guess.High, w.overlay).Side == guess.Low {
-			delete(s.workloads, w.owner)
 		}
 	}
 }

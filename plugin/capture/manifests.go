@@ -31,8 +31,6 @@ type Manifests struct {
 	Namespace string
 	// Nodes is the size of the cluster that runs them.
 	Nodes int
-	// IsPart says that the files are one of several alternatives, so the plan may name registries that only the others use.
-	IsPart bool
 }
 
 // kubeletMaxPods is the kubelet's default.
@@ -49,7 +47,7 @@ func DraftManifests(m Manifests, name string, names Names, plan Plan) (*draft.Sc
 		for _, w := range m.Files.Workloads {
 			s.declare(w, cmp.Or(w.Deployment.Namespace, m.Namespace))
 		}
-		if !m.IsPart && !isIncomplete(m.Files) { // the images, and the registries that the plan names, may be in what is missing
+		if !isIncomplete(m.Files) { // the images, and the registries that the plan names, may be in what is missing
 			if len(s.images) == 0 {
 				return nil, errors.New("no workload in the files names an image to pull")
 			}
@@ -59,7 +57,6 @@ func DraftManifests(m Manifests, name string, names Names, plan Plan) (*draft.Sc
 		}
 		s.shortenNames()
 		s.suspendJobs()
-		s.dropOtherOverlays()
 		s.dropDaemonSetsOfOtherNodes()
 		s.dropNamesakes()
 		s.dropUnusedImages()
@@ -72,7 +69,7 @@ func DraftManifests(m Manifests, name string, names Names, plan Plan) (*draft.Sc
 		if err := s.planEvents(); err != nil {
 			return nil, err
 		}
-		s.assumeDaemonSets(isReadInFull(m.Files) && !slices.ContainsFunc(s.guesses, mayDropDaemonSet))
+		s.assumeDaemonSets(len(m.Files.Omissions) == 0 && !slices.ContainsFunc(s.guesses, mayDropDaemonSet))
 		s.assumeRegistriesRun(m.Files.Surroundings.Exposures, m.Namespace)
 		return s.draftAssumed(name), nil
 	})
@@ -142,7 +139,6 @@ func (s *capture) declare(w manifest.Workload, namespace string) {
 	if !w.Autoscaled {
 		added.maximum = max(added.maximum, int(w.Most))
 	}
-	added.overlay = w.Overlay
 	if d.Namespace == "" && d.GenerateName == "" && w.Object != nil { // a custom resource has one name for all its pods
 		added.writtenAs = kubeworkload.Owner{Kind: d.Kind, Name: name}
 	}

@@ -26,9 +26,13 @@ type omissionWording struct {
 func omissionWordings() []omissionWording {
 	const render = "Add the rendered manifests with another -f, or " + readTheCluster
 	return []omissionWording{{
-		cause: manifest.Alternative, noun: "alternative",
-		message: "The input has %s that seem not to run in one cluster, so none of them is counted.",
-		action:  "Choose one with --choose. Repeat the flag for those that do share a cluster.",
+		cause: manifest.Undeployed, noun: "directory",
+		message: "The charts and kustomizations below %s may not all run in one cluster.",
+		action:  "Name what the cluster runs. This command names every part, so remove those that it does not run.",
+	}, {
+		cause: manifest.SeveralClusters, noun: "cluster",
+		message: "The input deploys to %s, and an event happens in one.",
+		action:  "Name all but one with --accept, as in --accept staging.",
 	}, {
 		cause: manifest.Remote, noun: "source",
 		message: "The pods of %s are not counted, because their charts or bases must be downloaded.",
@@ -91,8 +95,8 @@ func omissionWordings() []omissionWording {
 		action:  "To count the pods that run, " + readTheCluster,
 	}, {
 		cause: manifest.Example, noun: "place",
-		message: "The pods in %s are not counted, because they may be examples, tests or unused files.",
-		action:  "Name what you deploy with `plan --choose PATH`, which leaves out the others.",
+		message: "The pods in %s are not counted, because the notes of a Helm release may have examples.",
+		action:  "Remove the notes, or render the chart with `helm template`.",
 	}, {
 		cause: manifest.OperatorImage, noun: "object",
 		message: "Some images of %s are not counted, because an operator chooses them.",
@@ -111,13 +115,6 @@ func omissionWordings() []omissionWording {
 // remarkWordings has the causes that do not forbid an all-clear.
 func remarkWordings() []omissionWording {
 	return []omissionWording{{
-		cause: manifest.Chosen, noun: "alternative",
-		message: "The verdict is about %s that you chose.",
-	}, {
-		cause: manifest.Unreached, noun: "place",
-		message: "The verdict leaves out %s that nothing in the input deploys.",
-		action:  "Add those that you apply by hand with another --choose.",
-	}, {
 		cause: manifest.BoundedHelper, noun: "helper image", weight: scenario.Assumed,
 		message: "Operators are assumed to run %s once for each object that may need one, and not on every node.",
 	}, {
@@ -146,15 +143,8 @@ func remarkWordings() []omissionWording {
 // assumeOmissions names what the files have and their workloads lack.
 func (s *capture) assumeOmissions(files manifest.Result) {
 	open := view.Where(files.Omissions, func(o manifest.Omission) bool { return !o.Accepted })
-	// What nothing seems to deploy matters least, within a cause and among the causes.
-	deployed := view.Where(open, func(o manifest.Omission) bool { return !o.Unreached })
-	open = append(deployed, view.Where(open, func(o manifest.Omission) bool { return o.Unreached })...)
-	for _, isDeployed := range []bool{true, false} {
-		for _, wording := range omissionWordings() {
-			if slices.ContainsFunc(deployed, func(o manifest.Omission) bool { return o.Cause == wording.cause }) == isDeployed {
-				s.assumeOfPrivate(wording.noun, wording.assumption(scenario.NotCounted, open))
-			}
-		}
+	for _, wording := range omissionWordings() {
+		s.assumeOfPrivate(wording.noun, wording.assumption(scenario.NotCounted, open))
 	}
 	var accepted []string
 	for _, o := range files.Omissions {
@@ -204,11 +194,6 @@ func distinct(texts []string) []string {
 // isIncomplete reports whether the files have something that is neither counted nor accepted.
 func isIncomplete(files manifest.Result) bool {
 	return slices.ContainsFunc(files.Omissions, func(o manifest.Omission) bool { return !o.Accepted })
-}
-
-// isReadInFull reports whether nothing of the files is missing, accepted or left out by a choice.
-func isReadInFull(files manifest.Result) bool {
-	return len(files.Omissions) == 0 && !slices.ContainsFunc(files.Remarks, func(o manifest.Omission) bool { return o.Cause == manifest.Unreached })
 }
 
 // assumeOperators names what the files leave to operators.

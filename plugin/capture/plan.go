@@ -27,6 +27,8 @@ type Plan struct {
 	Outages, Mirrors []string
 	// Login is empty for anonymous pulls.
 	Login Login
+	// LoginOnNodes says that it also applies to pods without a pull secret.
+	LoginOnNodes bool
 	// Guessed says that nobody asked for the growth. It stands in for an event.
 	Guessed bool
 	// Reading decides what the input leaves open.
@@ -82,6 +84,7 @@ func (s *capture) checkHosts() error {
 // planEvents turns the events of the plan into the timeline.
 func (s *capture) planEvents() error {
 	plan := s.plan
+	s.separateLogin()
 	s.resolveAliases()
 	if plan.Guessed {
 		s.assume(scenario.Assumption{

@@ -40,7 +40,7 @@ type rateLimit struct {
 // rateLimitOf decides the rate limit of a registry, for every command that simulates. What the user declared or the controller
 // read comes before what the vendor publishes.
 func (s *capture) rateLimitOf(host string) rateLimit {
-	budgets, profile := s.budgetsOf(host), registries.Of(host)
+	budgets, profile := s.budgetsOf(host), profileOf(host)
 	login := s.loginAt(host)
 	declared, probed := declaredLimiters(budgets), probedLimiters(budgets)
 	published := profile.Limit
@@ -63,9 +63,16 @@ func (s *capture) rateLimitOf(host string) rateLimit {
 	return rateLimit{basis: publishedLimit, limiters: []draft.Limiter{limiterOf(published)}, published: published}
 }
 
+func profileOf(host string) registries.Profile {
+	if host == hubAccount {
+		host = core.DockerHub
+	}
+	return registries.Of(host)
+}
+
 // loginAt returns the account that the plan names for a host. An alias of Docker Hub does not get its credentials.
 func (s *capture) loginAt(host string) Login {
-	if host == core.DockerHub {
+	if host == hubAccount || host == core.DockerHub && !s.hasAnonymousPods {
 		return s.plan.Login
 	}
 	return ""
@@ -101,7 +108,7 @@ func (s *capture) draftRegistries() (all []draft.Registry) {
 	var unlimited, known, probed, measured, leftOut []string
 	published := map[string][]string{} // the registries, by what is said of their limit
 	for _, host := range s.hosts() {
-		name, profile := s.names.registry(host), registries.Of(host)
+		name, profile := s.names.registry(host), profileOf(host)
 		limit := s.rateLimitOf(host)
 		switch {
 		case limit.basis == publishedLimit:
@@ -175,7 +182,12 @@ func (s *capture) assumeOfHub(host string, limit rateLimit) {
 		hub = s.names.registry(host)
 	}
 	switch {
-	case host != core.DockerHub: // the flags for credentials do not apply to an alias
+	case host == hubAccount:
+		s.assume(scenario.Assumption{
+			Code: "Login", Weight: scenario.Assumed,
+			Message: "The pods with a pull secret are assumed to share one " + string(s.plan.Login) + " account at " + hub + ", which the scenario calls " + s.names.registry(host) + ".",
+		})
+	case host != core.DockerHub || s.hasAnonymousPods: // the flags for credentials do not apply to an alias
 	case limit.basis == paidLogin:
 		s.assume(scenario.Assumption{Code: "PaidLogin", Weight: scenario.Assumed, Message: "All pulls from " + hub + " are assumed to use a paid plan, which has no rate limit."})
 	case limit.basis == publishedLimit && s.logsIn(host):
@@ -220,10 +232,7 @@ func (s *capture) hasPullSecret(w *workload) bool { return len(s.pullSecretsOf(w
 
 // mayLogIn reports whether a workload has a pull secret, apart from those that the manifests show to be for other hosts.
 func (s *capture) mayLogIn(w *workload, host string) bool {
-	return slices.ContainsFunc(s.pullSecretsOf(w), func(ref corev1.LocalObjectReference) bool {
-		hosts, known := s.secretHosts[kubeworkload.Owner{Namespace: w.owner.Namespace, Name: ref.Name}]
-		return !known || slices.Contains(hosts, host)
-	})
+	return s.mayBeFor(host, w.owner.Namespace, s.pullSecretsOf(w))
 }
 
 // pullSecretsAreFor reports whether every pod that pulls from a host has credentials for it. The Secrets of a cluster are never

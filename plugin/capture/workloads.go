@@ -33,7 +33,6 @@ type workload struct {
 	// writtenAs is the owner under the name in its manifest, if that has no namespace. Another workload may have it too.
 	writtenAs kubeworkload.Owner
 	hook      hook
-	overlay   string         // see manifest.Workload.Overlay
 	batch     bool           // its pods start during every event, up to the maximum
 	observed  bool           // sample is a pod that runs, and not a template
 	sample    *corev1.Pod    // the newest pod; its images and settings stand for all

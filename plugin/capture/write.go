@@ -18,6 +18,7 @@ import (
 func (s *capture) draftOfCluster(name string) *draft.Scenario {
 	var spec draft.Spec
 	s.assumeUnread()
+	s.assumeMissingSecrets()
 	spec.Registries = s.draftRegistries()
 	for _, exit := range slices.Sorted(maps.Keys(s.addresses)) {
 		spec.Egress = append(spec.Egress, draft.Egress{Name: exit, IPs: s.addresses[exit]})

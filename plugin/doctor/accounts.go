@@ -91,6 +91,9 @@ func (e checks) describeThrottling(f *view.Finding, s symptom, failures []failur
 	if !f.Now {
 		f.Text = inThePast.Replace(f.Text)
 	}
+	if f.Now && !slices.ContainsFunc(failures, func(f failure) bool { return f.ongoing }) {
+		f.Facts = append(f.Facts, optionalFact("state", "the throttled pods are gone, and no pull has succeeded since, so the throttling is not known to be over", Events)...)
+	}
 	if s.kind == feedback.KindToken {
 		f.Fix = e.kubeletAdvice(sets.List(nodesOf(failures)), f.Fix, "start fewer pods at once, and correct any invalid credentials. The throttling then ends by itself")
 	}
@@ -167,6 +170,9 @@ func whoseAccount(s symptom, failures []failure, accounts []v1alpha1.AccountStat
 		withSecret, pods = withSecret+oneIf(len(f.secrets()) > 0), pods+oneIf(f.named != nil)
 	}
 	text := fmt.Sprintf("%d of %d failing pods have a pull secret", withSecret, pods)
+	if pods == 0 {
+		text = "the throttled pods are gone"
+	}
 	if len(users) > 0 {
 		return "the account of " + firstThree(sets.List(users)) + ", according to the registry; " + text
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/kube/workload"
+	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/plugin/view"
 )
@@ -38,11 +39,17 @@ func (e *exam) waveOf(host string, failures []failure) wave {
 	if first.IsZero() {
 		return w
 	}
+	ofAnonymousQuota := !slices.ContainsFunc(failures, func(f failure) bool { return f.Class != feedback.Throttled || len(f.secrets()) > 0 })
 	for i := range e.Pods {
 		p := &e.Pods[i]
 		refusedPod := refused.Has(podKey{p.Namespace, p.Name})
 		pulls := p.Spec.NodeName != "" && slices.ContainsFunc(e.pullsOf(p), func(x inspect.Pull) bool { return x.Host == host })
 		if !pulls || p.CreationTimestamp.Time.Before(first.Add(-15*time.Minute)) && !refusedPod {
+			continue
+		}
+		// A pod that pulls from nowhere else has its pull secret for this registry, and so another quota.
+		isElsewhere := func(x inspect.Pull) bool { return x.Host != host }
+		if ofAnonymousQuota && len(p.Spec.ImagePullSecrets) > 0 && !slices.ContainsFunc(e.pullsOf(p), isElsewhere) {
 			continue
 		}
 		w.pods = append(w.pods, p)

@@ -315,7 +315,7 @@ func oneIf(yes bool) int {
 func setReach(f *view.Finding, failures []failure) {
 	countReach(f, view.Each(failures, func(x failure) affectedPod { return x.affectedPod }))
 	for _, x := range failures {
-		f.Now = f.Now || x.ongoing
+		f.Now = f.Now || x.ongoing || x.unsettled
 		f.From, f.To = quota.Earlier(f.From, x.from), quota.Later(f.To, x.to)
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/internal/kube/workload"
+	"github.com/pullpace/pace/internal/registries"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/core/quota"
@@ -37,14 +38,15 @@ type failure struct {
 	feedback.Failure
 	affectedPod
 	kubeletMessage
-	named    *corev1.Pod // the pod that has that name now; nil if there is none
-	image    core.Image  // the full name; empty if the name is not valid
-	host     string      // the registry of the image
-	from, to time.Time   // when the failure was first and last seen; zero if no event tells
-	reason   string      // of the waiting container, or of the Event
-	ongoing  bool        // a container still waits for this pull
-	healed   bool        // the pod has got the image since
-	tries    int         // how many attempts failed, as far as Events tell
+	named     *corev1.Pod // the pod that has that name now; nil if there is none
+	image     core.Image  // the full name; empty if the name is not valid
+	host      string      // the registry of the image
+	from, to  time.Time   // when the failure was first and last seen; zero if no event tells
+	reason    string      // of the waiting container, or of the Event
+	ongoing   bool        // a container still waits for this pull
+	healed    bool        // the pod has got the image since
+	unsettled bool        // the pod is gone, and no pull shows that the registry has stopped throttling
+	tries     int         // how many attempts failed, as far as Events tell
 }
 
 // secrets returns the pull secrets that the pod names, or none if it is gone.
@@ -86,6 +88,7 @@ func (e *exam) findFailures() {
 	})
 	e.correctShortNames()
 	e.markSuspects()
+	e.markUnsettled()
 	slices.SortFunc(e.allFailures, func(a, b failure) int {
 		return cmp.Or(cmp.Compare(a.namespace, b.namespace), cmp.Compare(a.pod, b.pod), cmp.Compare(a.image, b.image), a.to.Compare(b.to), cmp.Compare(a.message, b.message))
 	})
@@ -127,6 +130,21 @@ func (e *exam) markSuspects() {
 	var recent feedback.Recent
 	for i, f := range e.allFailures {
 		e.allFailures[i].Failure = recent.See(e.lastSeen(f), f.host, f.Failure)
+	}
+}
+
+// markUnsettled marks the throttled pulls of pods that gave up, unless a later pull from their registry has succeeded. A CI runner
+// deletes a pod after its first failure, and the next one fails again.
+func (e *exam) markUnsettled() {
+	var lastSuccess map[string]time.Time
+	for i, f := range e.allFailures {
+		if f.Class != feedback.Throttled || f.ongoing || f.healed {
+			continue
+		}
+		if lastSuccess == nil {
+			lastSuccess = e.lastSuccesses()
+		}
+		e.allFailures[i].unsettled = !lastSuccess[registries.QuotaHost(f.host)].After(f.to)
 	}
 }
 

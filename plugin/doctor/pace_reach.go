@@ -75,8 +75,8 @@ func (e *exam) helpedByPace(host string) []failure {
 		switch {
 		case f.host != host || f.Class != feedback.Throttled || f.ofSandbox():
 			return false
-		case f.named == nil:
-			return mayBeHeld(f.owner)
+		case f.named == nil: // a pod without an owner is not held, and nothing else is known of one that is gone
+			return mayBeHeld(f.owner) && f.owner.Kind != workload.PodKind
 		}
 		t := e.treatmentOf(f.named, rules)
 		return t == heldAndPlaced || t == placedOnly && len(e.holders(f.image)) > 0 && !e.holders(f.image).Has(f.node)

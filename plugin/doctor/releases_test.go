@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/plugin/view"
 )
@@ -48,6 +50,19 @@ func TestABrokenReleaseIsNotBlamedOnTheRegistry(t *testing.T) {
 			want: []string{"shop/deploy/ledger has no ready pod", "rollout undo deployment/ledger"},
 		},
 		"a rollout only stalls": {plant: func(b builder) { release(b, "web") }, never: []string{"no ready pod", "rollout undo"}},
+		"a canary has a bad tag": {
+			plant: func(b builder) {
+				release(b, "web")
+				b.Pods[0].Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}
+				for i := range b.Pods {
+					b.Pods[i].Labels = map[string]string{"rollouts-pod-template-hash": b.Pods[i].Labels["pod-template-hash"]}
+				}
+				for i := range b.ReplicaSets {
+					b.ReplicaSets[i].OwnerReferences[0].Kind = "Rollout"
+				}
+			},
+			want: []string{"abort or undo the Argo Rollout", "argo rollouts abort web -n shop"},
+		},
 		"only some nodes fail": {
 			plant: func(b builder) {
 				const image = "registry.example.com/www:1"

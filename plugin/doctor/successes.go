@@ -10,6 +10,7 @@ import (
 
 	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/kube/workload"
+	"github.com/pullpace/pace/internal/registries"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/core/quota"
@@ -119,6 +120,27 @@ func (e *exam) countPulled(matches func(host string) bool) int64 {
 		}
 	}
 	return count
+}
+
+// lastSuccesses returns when the latest pull that succeeded began, by the host whose quota it has used.
+func (e *exam) lastSuccesses() map[string]time.Time {
+	last := map[string]time.Time{}
+	note := func(host string, began time.Time) {
+		host = registries.QuotaHost(host)
+		last[host] = quota.Later(last[host], began)
+	}
+	for i := range e.Events {
+		if report, ok := pulled.Read(&e.Events[i]); ok {
+			_, ended := inspect.EventTimes(&e.Events[i])
+			note(e.imageOf(report.Image).Host, ended.Add(-report.Took))
+		}
+	}
+	for _, f := range e.allFailures {
+		if f.healed { // by a retry after its last failure
+			note(f.host, f.to.Add(time.Second))
+		}
+	}
+	return last
 }
 
 // findPodsWithoutPull returns the pods whose nodes had an image already.

@@ -296,3 +296,26 @@ func TestADeclarationRunsOneCommand(t *testing.T) {
 		t.Errorf("the fix runs %q, want %q", got, want)
 	}
 }
+
+// A CI runner deletes each pod after its first failure.
+func TestThrottlingIsOverOnlyAfterAPullHasSucceeded(t *testing.T) {
+	t.Parallel()
+	gaveUp := func(b builder) {
+		for i := range 4 {
+			b.event("Pod", "shop", fmt.Sprint("runner-ab12cd34-project-42-concurrent-", i), "Failed", `Failed to pull image "`+newImage+`": `+hubLimit, time.Duration(i+1)*time.Minute)
+		}
+	}
+	pulled := func(image string, age time.Duration) func(builder) {
+		return func(b builder) {
+			b.event("Pod", "shop", "other", "Pulled", `Successfully pulled image "`+image+`" in 1s (1s including waiting). Image size: 9 bytes.`, age)
+			b.Events[len(b.Events)-1].Type = corev1.EventTypeNormal
+		}
+	}
+	unknown, over := []string{"not known to be over"}, []string{"WAS RATE LIMITED"}
+	checkIncidents(t, map[string]incident{
+		"no pull since":          {gaveUp, unknown, []string{over[0], "let Pace", "0 of 0"}},
+		"a pull before":          {together(gaveUp, pulled(newImage, 10*time.Minute)), unknown, over},
+		"a pull from elsewhere":  {together(gaveUp, pulled("ghcr.io/acme/a:1", time.Second)), unknown, over},
+		"a pull since succeeded": {together(gaveUp, pulled(newImage, time.Second)), over, unknown},
+	})
+}

@@ -318,6 +318,8 @@ type FilesCost struct {
 	Registries []FilesRegistry `json:"registries"`
 	Unknown    []string        `json:"unknown,omitempty"` // what the files do not say
 	More       bool            `json:"more,omitempty"`    // there may be more pulls, because of that
+	// Next is the command that tells whether the pulls succeed, if they may exceed a limit.
+	Next string `json:"next,omitempty"`
 }
 
 // FilesRegistry is what the files pull from one registry.
@@ -333,6 +335,8 @@ type FilesRegistry struct {
 	// Limit is how many pulls are known to be allowed without a login within WindowSeconds; 0: nothing is known.
 	Limit         int64   `json:"limit,omitempty"`
 	WindowSeconds float64 `json:"windowSeconds,omitempty"`
+	// OverLimit says which limit the pulls may exceed. It is absent if they fit.
+	OverLimit string `json:"overLimit,omitempty"`
 	// RequestLimit is a published limit on requests, in words. Files do not tell how many requests a pull takes.
 	RequestLimit string `json:"requestLimit,omitempty"`
 	// Unpriced are images that the files mention outside of pod templates. Their pulls are not in Pulls.
@@ -376,9 +380,11 @@ func FilesCostPage(w io.Writer, c FilesCost, st Style) error {
 	p.table(t)
 	p.blank()
 	for _, r := range c.Registries {
-		if r.Limit > 0 && r.Pulls > r.Limit {
-			p.field("over limit", "%s allows %s, so some pods may wait for the next window or be throttled", r.Registry, painted{r.limit(), warn})
-		}
+		p.optional("over limit", r.OverLimit, warn)
+	}
+	if c.Next != "" {
+		p.field("next", "Pods that share a node share a pull. To see whether pods would wait, run this with your number of nodes:")
+		p.commandField("", "%s", c.Next)
 	}
 	p.repeated("each node", slices.Concat(Each(c.Registries, func(r FilesRegistry) []string { return r.EachNodeImages })...), "")
 	for _, r := range c.Registries {

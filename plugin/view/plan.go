@@ -64,14 +64,11 @@ func PlanPage(w io.Writer, plan Plan, st Style) error {
 	if len(plan.LostImages) > 0 {
 		p.commandField("save a copy", "%s", st.auditCommand(plan.LostImages))
 	}
-	if st.Wide || !plan.Result.NeedsNoChoice() {
-		p.alternatives(plan.Alternatives)
-	}
 	p.settlements(plan.Readings)
 	if plan.AcceptCommand != "" {
 		p.field("or accept", "To get a verdict on the counted part alone, run:")
 		p.commandField("", "%s", plan.AcceptCommand)
-	} else if st.Wide && plan.Verdict != nil && plan.Verdict.Result == report.CannotTell && len(plan.Alternatives) == 0 && !plan.Readings.Disagree() {
+	} else if st.Wide && plan.Verdict != nil && plan.Verdict.Result == report.CannotTell && !plan.Readings.Disagree() {
 		p.field("or accept", "If you know that something starts no pods, name it with --accept.")
 	}
 	p.declaration(plan.Declaration)

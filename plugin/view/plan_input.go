@@ -8,23 +8,6 @@ import (
 	"github.com/pullpace/pace/simulate/report"
 )
 
-// maxAlternatives is how many alternatives the short answer of `plan` lists.
-const maxAlternatives = 20
-
-// alternatives adds one command for each alternative.
-func (p *page) alternatives(all []report.Alternative) {
-	shown := all
-	if !p.style.Wide {
-		shown = all[:min(len(all), maxAlternatives)]
-	}
-	for i, a := range shown {
-		p.commandField(when(i == 0, "choose"), "%s", a.Command)
-	}
-	if more := len(all) - len(shown); more > 0 {
-		p.field("", "-o wide shows %s", Noun(more, "more alternative"))
-	}
-}
-
 // settlements adds the commands that settle the guess which matters most, if the verdict depends on guesses.
 func (p *page) settlements(readings *report.Readings) {
 	if !readings.Disagree() {

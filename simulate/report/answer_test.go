@@ -161,3 +161,36 @@ func TestWaited(t *testing.T) {
 		}
 	}
 }
+
+func TestAGainThatAServicePaysForIsNoHelp(t *testing.T) {
+	t.Parallel()
+	gateway := func(ready, down float64) func(*Policy) {
+		return func(p *Policy) {
+			p.Workloads = []Workload{{Name: "gateway", ReadySeconds: &ready}}
+			p.Downtime.Workloads = []WorkloadDowntime{{Workload: "gateway", Seconds: down, Usual: 30}}
+		}
+	}
+	for want, paced := range map[string]func(*Policy){
+		"Pace helps": gateway(400, 5),
+		"Pace has mixed effects: gateway is ready":                   gateway(3752, 5),
+		"gateway, which is down for 36 minutes instead of 5 seconds": gateway(98, 2160),
+	} {
+		got := resultOf(ran("none", 36000, 1300, gateway(98, 5)), ran("pace", 3752, 0, paced)).Answer()
+		if got := strings.Join(got, " "); !strings.Contains(got, want) || want != "Pace helps" && strings.Contains(got, "Pace helps") {
+			t.Errorf("the result is %q, want %q", got, want)
+		}
+	}
+}
+
+func TestAPagePassesOnNoTerminalEscapes(t *testing.T) {
+	t.Parallel()
+	var page strings.Builder
+	result := resultOf(ran("none", 60, 0), ran("pace", 60, 0))
+	result.Scenario = "a\x1b[2J\u009bb"
+	if err := HTML(&page, result); err != nil {
+		t.Fatal(err)
+	}
+	if text := page.String(); strings.ContainsAny(text, "\x1b\u009b") || !strings.Contains(text, "[2J") {
+		t.Error("the page has a control character, or lacks the rest of the name")
+	}
+}

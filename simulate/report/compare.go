@@ -1,6 +1,9 @@
 package report
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
 // measure is a way to say how long pods waited. Its value is the path of the figure.
 type measure string
@@ -175,7 +178,7 @@ func (c comparison) result() string {
 	if c.with.Paced && name != "Pace" {
 		name = "Pace (" + name + ")"
 	}
-	if text := c.downtimeResult(name); text != "" {
+	if text := cmp.Or(c.harmResult(name), c.downtimeResult(name)); text != "" {
 		return text
 	}
 	name = capitalized(name)
@@ -201,6 +204,59 @@ func (c comparison) result() string {
 		return name + " changes nothing: " + clause + ", and " + refusals(c.with, c.with) + "."
 	}
 	return name + " does not help: " + time + ", and " + refused + "."
+}
+
+// harmResult is the result if the policy has a gain, and a service pays for it with an outage or a long delay. Otherwise it is empty.
+func (c comparison) harmResult(name string) string {
+	effect := c.effect()
+	if effect != sooner && effect != mixed && effect != fewerRefusals && byDowntime(c.with, c.without) >= 0 {
+		return ""
+	}
+	overall := ". Overall, " + c.time(c.run.measure()) + ", and " + refusals(c.with, c.without) + "."
+	if outage := c.worstOutage(); outage != "" {
+		return capitalized(name) + " makes this worse for " + outage + overall
+	}
+	if delay := c.worstDelay(); delay != "" {
+		return capitalized(name) + " has mixed effects: " + delay + overall
+	}
+	return ""
+}
+
+// worstOutage names the service that is down longest, of those that are down much longer than without the policy.
+func (c comparison) worstOutage() (outage string) {
+	before := map[string]float64{}
+	for _, d := range c.without.downtimes().services() {
+		before[d.Workload] = d.Seconds
+	}
+	most := 0.0
+	for _, d := range c.with.downtimes().services().long() {
+		was := before[d.Workload]
+		if more := d.Seconds - was; more > max(most, 60, was/5) {
+			most = more
+			outage = d.Workload + ", which is down for " + Lasting(d.Seconds) + " instead of " + Lasting(was)
+		}
+	}
+	return outage
+}
+
+// longDelay is how many seconds later a service must be ready for that to outweigh a gain. Waiting for one more window of an hour
+// is the usual cause.
+const longDelay = 1800
+
+// worstDelay names the service that the policy delays most, if that is long.
+func (c comparison) worstDelay() (delay string) {
+	isService := map[string]bool{}
+	for _, d := range c.without.downtimes().services() {
+		isService[d.Workload] = true
+	}
+	most := float64(longDelay)
+	for _, l := range c.losses {
+		if more := l.now - l.before; isService[l.id.subject] && l.rule.topic == ofWorkloads && more >= most {
+			most = more
+			delay = l.id.subject + " is " + c.delay([]loss{l})
+		}
+	}
+	return delay
 }
 
 // downtimeResult is the result if the downtime decides it, or else empty.

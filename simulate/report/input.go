@@ -7,7 +7,7 @@ import "slices"
 type Input struct {
 	// Counted lists what the simulation has.
 	Counted []InputEntry `json:"counted"`
-	// NoPull lists what is known to cause no pull, what the user has not chosen, and what is accepted and not partly counted.
+	// NoPull lists what is known to cause no pull, and what is accepted and not partly counted.
 	NoPull []InputEntry `json:"noPull"`
 	// NotCounted lists all the rest, including objects of which only a part is counted. The pulls succeed only if it is empty.
 	NotCounted []InputEntry `json:"notCounted"`
@@ -35,12 +35,19 @@ type InputEntry struct {
 	Command string `json:"command,omitempty"`
 }
 
-// Alternative is one of several things that the input can deploy, such as staging or production.
-type Alternative struct {
-	// Name has the paths or the cluster that --choose selects.
-	Name string `json:"name"`
-	// Command asks the same question about this alternative.
-	Command string `json:"command"`
+// Coverage says what a verdict is about.
+type Coverage struct {
+	Workloads int
+	// Input names the paths that were read, or the cluster.
+	Input string
+}
+
+// sentence is empty without a Coverage.
+func (c *Coverage) sentence() string {
+	if c == nil || c.Workloads == 0 {
+		return ""
+	}
+	return "This covers " + countOf(int64(c.Workloads), "workload") + " from " + c.Input + "."
 }
 
 // The codes of the assumptions that narrow the question.
@@ -49,10 +56,6 @@ const (
 	AcceptedOmissions = "AcceptedOmissions"
 	// AcceptedAssumptions has the codes of other assumptions, which then do not forbid an all-clear.
 	AcceptedAssumptions = "AcceptedAssumptions"
-	// ChosenAlternatives has what the user has chosen.
-	ChosenAlternatives = "ChosenAlternatives"
-	// UnreachedFiles has what a choice leaves out because nothing deploys it.
-	UnreachedFiles = "UnreachedFiles"
 )
 
 // WithAccepted returns assumptions in which those that are accepted are LeftOut instead of NotCounted. They must be sorted by
@@ -81,13 +84,12 @@ func (r Result) HasAccepted() bool {
 	return slices.ContainsFunc(r.Assumptions, func(a Assumption) bool { return a.Code == AcceptedOmissions || a.Code == AcceptedAssumptions })
 }
 
-// narrowed adds to a verdict in words what the user has chosen and accepted, because it is about the rest only.
+// narrowed adds to a verdict in words what the user has accepted, because it is about the rest only.
 func (r Result) narrowed(sentences []string) []string {
 	const room = 200
 	var first []string
 	for _, a := range r.Assumptions {
-		isAccepted := a.Code == AcceptedOmissions || a.Code == AcceptedAssumptions
-		if isAccepted || a.Code == ChosenAlternatives || a.Code == UnreachedFiles {
+		if a.Code == AcceptedOmissions || a.Code == AcceptedAssumptions {
 			first = append(first, a.Sentence(room))
 		}
 	}

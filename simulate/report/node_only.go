@@ -25,12 +25,15 @@ type NodeOnlyImage struct {
 	LastCopies bool `json:"lastCopies,omitempty"`
 }
 
-// WithNodeOnlyImages adds what no simulation shows: the images that new nodes cannot pull, and those that they never pull. If the
-// nodes of a lost image are replaced, the verdict is DoNotHold. The simulation must then have left out the pods of that image.
+// PreloadedImages is the code with which a user says that new nodes get the images that are never pulled.
+const PreloadedImages = "PreloadedImages"
+
+// WithNodeOnlyImages adds what no simulation shows: the images that new nodes cannot pull, and those that they never pull. If their
+// nodes are replaced, the verdict is DoNotHold. The simulation must then have left out the pods of the lost images.
 func (r Result) WithNodeOnlyImages(lost, preloaded []NodeOnlyImage, replacesNodes bool) Result {
 	r.LostImages = lost
 	r.PreloadedImages = preloaded
-	if r.Verdict == nil || len(lost) == 0 || !replacesNodes {
+	if r.Verdict == nil || len(r.missingOnNewNodes()) == 0 || !replacesNodes {
 		return r
 	}
 	verdict := *r.Verdict
@@ -41,13 +44,24 @@ func (r Result) WithNodeOnlyImages(lost, preloaded []NodeOnlyImage, replacesNode
 	return r
 }
 
-// FailsForLostImages reports whether pulls would fail because of a lost image, whatever the simulation found.
+// missingOnNewNodes returns the lost images, or else the preloaded ones unless the user has accepted them.
+func (r Result) missingOnNewNodes() []NodeOnlyImage {
+	acceptsPreloaded := func(a Assumption) bool {
+		return a.Code == AcceptedAssumptions && slices.Contains(a.Objects, PreloadedImages)
+	}
+	if len(r.LostImages) > 0 || slices.ContainsFunc(r.Assumptions, acceptsPreloaded) {
+		return r.LostImages
+	}
+	return r.PreloadedImages
+}
+
+// FailsForLostImages reports whether pulls would fail because of an image that only nodes have, whatever the simulation found.
 func (r Result) FailsForLostImages() bool { return r.Verdict != nil && r.Verdict.OtherPulls != "" }
 
 // lostSummary is [Result.Summary] for a result that fails for lost images.
 func (r Result) lostSummary() (headline, detail string) {
 	var workloads []string
-	for _, image := range r.LostImages {
+	for _, image := range r.missingOnNewNodes() {
 		workloads = append(workloads, image.Workloads...)
 	}
 	slices.Sort(workloads)
@@ -55,7 +69,11 @@ func (r Result) lostSummary() (headline, detail string) {
 	if len(workloads) > 0 {
 		who = few(slices.Compact(workloads), 2)
 	}
-	headline = pullsWouldFail + ": " + who + " cannot start on a new node, because " + countOf(int64(len(r.LostImages)), "image") + " can no longer be pulled."
+	cause, leftOut := countOf(int64(len(r.LostImages)), "image")+" can no longer be pulled", "All figures leave out the pods that cannot start."
+	if len(r.LostImages) == 0 {
+		cause, leftOut = "no kubelet pulls "+countOf(int64(len(r.PreloadedImages)), "image"), ""
+	}
+	headline = pullsWouldFail + ": " + who + " cannot start on a new node, because " + cause + "."
 	v := r.Verdict
 	others := "The other pulls succeed: the rest of the event " + v.use() + v.spare() + "."
 	switch v.OtherPulls {
@@ -65,13 +83,15 @@ func (r Result) lostSummary() (headline, detail string) {
 	case CannotTell:
 		others = "Of the other pulls, " + v.countedPart() + ", but not everything is counted."
 	}
-	const leftOut = "All figures leave out the pods that cannot start."
-	return headline, strings.Join(slices.Concat([]string{others}, r.downtime(), []string{leftOut}), " ")
+	return headline, strings.Join(slices.Concat([]string{others}, r.downtime(), nonEmpty(leftOut)), " ")
 }
 
 // restoreFirst puts the lost images before any remedy, because no remedy brings them back.
 func (p *Plan) restoreFirst(r Result) {
 	step := "Before you replace the nodes, push each lost image again, restore access to it, or give its workloads another image."
+	if len(r.LostImages) == 0 {
+		step = "Before you replace the nodes, make sure that new nodes get each preloaded image. If they do, add --accept " + PreloadedImages + "."
+	}
 	if p.DoFirst != "" && (r.Verdict.OtherPulls == DoNotHold || r.HasDowntime()) {
 		step += " Next, for the other workloads: " + p.DoFirst
 	}

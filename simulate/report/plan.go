@@ -21,8 +21,8 @@ type Plan struct {
 	// LostImages lists the images in use that can no longer be pulled, according to Pace's controller. It is absent unless the event
 	// adds or replaces nodes. With --replace-nodes, all figures leave out the pods of these images.
 	LostImages []NodeOnlyImage `json:"lostImages,omitempty"`
-	// PreloadedImages lists the images that new nodes must already have, because their imagePullPolicy is Never. It does not
-	// change the verdict.
+	// PreloadedImages lists the images that new nodes must already have, because their imagePullPolicy is Never. With
+	// --replace-nodes, the pulls fail for them until you add --accept PreloadedImages.
 	PreloadedImages []NodeOnlyImage `json:"preloadedImages,omitempty"`
 	// Downtime lists the services that go down, and the workloads that lack pods, for longer than a restart usually takes. It does
 	// not change the verdict or the exit code.
@@ -38,8 +38,6 @@ type Plan struct {
 	Declaration *Declaration `json:"declaration,omitempty"`
 	// Kubelets says in sentences where the kubelets' own limits reject or queue pulls, and what to do. It is absent if they do not.
 	Kubelets []string `json:"kubelets,omitempty"`
-	// Alternatives lists what the input can deploy, if you have not chosen among them.
-	Alternatives []Alternative `json:"alternatives,omitempty"`
 	// AcceptCommand is a shell command that gives a verdict without the pods that fit on no node. It is absent unless only these
 	// are not counted, because any other omission may hide pulls.
 	AcceptCommand string `json:"acceptCommand,omitempty"`
@@ -164,7 +162,7 @@ func (r Result) PlanShowsTrials() bool {
 
 // completeFirst puts the way to a complete scenario before any remedy.
 func (p *Plan) completeFirst() {
-	if p.Readings.Disagree() && len(p.Readings.Guesses[0].Settlements) > 0 {
+	if p.Readings.Disagree() {
 		told := p.Readings.Guesses[0].Code // by the summary
 		p.Missing = slices.DeleteFunc(p.Missing, func(a Assumption) bool { return a.Code == told })
 		if !slices.ContainsFunc(p.Missing, func(a Assumption) bool { return !p.Readings.has(a.Code) }) {

@@ -16,9 +16,6 @@ type Readings struct {
 	High Reading `json:"high"`
 	// Guesses lists what the two differ by, first the guess with the most pulls at stake.
 	Guesses []Guess `json:"guesses"`
-	// Alternatives is the number of alternatives that were compared, and Shown the one that the high reading has, if not all.
-	Alternatives int    `json:"-"`
-	Shown        string `json:"-"`
 
 	high *Verdict
 }
@@ -37,11 +34,11 @@ type Guess struct {
 	Code string `json:"code"`
 	// Question says what is open, as a clause. Its wording may change.
 	Question string `json:"question"`
-	// Objects lists the workloads, files or alternatives, first those with the most pulls at stake.
+	// Objects lists the workloads or files, first those with the most pulls at stake.
 	Objects []string `json:"objects"`
 	// Pulls is about how many more pulls the high reading has for it.
 	Pulls int64 `json:"pulls"`
-	// Settlements lists the possible answers. It is absent for alternatives, which have a list of their own.
+	// Settlements lists the possible answers.
 	Settlements []Settlement `json:"settlements,omitempty"`
 	// IsRemedy says that the low reading has a mirror or credentials that the input sets up.
 	IsRemedy bool `json:"-"`
@@ -86,19 +83,11 @@ func (r *Readings) Disagree() bool {
 	return r != nil && len(r.Guesses) > 0 && r.Low.Result != DoNotHold && r.High.Result == DoNotHold
 }
 
-// NeedsNoChoice reports whether every alternative of the input has the same verdict.
-func (r Result) NeedsNoChoice() bool {
-	return r.Readings != nil && r.Readings.Alternatives > 0 && !r.finds(CannotTell)
-}
-
 // Flags says which flags settle the guess.
 func (g Guess) Flags() string {
 	var texts []string
 	for _, s := range g.Settlements {
 		texts = append(texts, s.Flag+" "+s.If)
-	}
-	if len(texts) == 0 {
-		return "--choose to name it"
 	}
 	last := len(texts) - 1
 	return strings.Join(texts[:last], ", ") + ", or " + texts[last]
@@ -142,23 +131,16 @@ func (r *Readings) dependence() string {
 	return "depends on " + r.Guesses[0].Question
 }
 
-// agreement says which alternatives a verdict is about, and gives both counts if they differ by more than a fifth.
-func (r Result) agreement() (sentences []string) {
+// agreement gives the counts of both readings if they differ by more than a fifth.
+func (r Result) agreement() []string {
 	both := r.Readings
 	if both == nil || len(both.Guesses) == 0 {
 		return nil
 	}
-	alternatives := countOf(int64(both.Alternatives), "alternative")
-	switch {
-	case both.Alternatives > 0 && r.finds(Hold):
-		sentences = append(sentences, "The verdict counts "+alternatives+" together, because you have not chosen one.")
-	case both.Alternatives > 0 && r.finds(DoNotHold):
-		sentences = append(sentences, "The verdict is the same for "+alternatives+", and the figures are those of "+both.Shown+".")
-	}
 	if gap := both.High.Pulls - both.Low.Pulls; gap <= both.Low.Pulls/5 {
-		return sentences
+		return nil
 	}
-	return append(sentences, "The count ranges from "+both.counts()+", and "+both.dependence()+".")
+	return []string{"The count ranges from " + both.counts() + ", and " + both.dependence() + "."}
 }
 
 // countSetUpFirst replaces advice for pulls that succeed, if the input sets up a remedy that the figures leave out.

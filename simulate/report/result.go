@@ -69,6 +69,8 @@ type Result struct {
 	PreloadedImages []NodeOnlyImage `json:"-"`
 	// Readings compares the result with another reading of its input. Only `plan` knows one.
 	Readings *Readings `json:"-"`
+	// Coverage says what `plan` has read. It is nil for a scenario.
+	Coverage *Coverage `json:"-"`
 	// Date is when the result was computed. The page shows it, unless it is zero.
 	Date time.Time `json:"-"`
 }

@@ -30,7 +30,6 @@ func stakes() []stake {
 		{code: "RepositoryMirror", mayHurt: true, mayHelp: true, beyondQuota: true},
 		{code: "RepositoryLogin", mayHurt: true, mayHelp: true},
 		{code: "NodeSelectors", hasReadings: true},
-		{code: "OtherOverlays", hasReadings: true},
 		{code: "Namesakes", hasReadings: true},
 		{code: "AutoscalerMaximum", hasReadings: true},
 		{code: "RenewedContainers", hasReadings: true},
@@ -42,6 +41,7 @@ func stakes() []stake {
 		{code: "DefaultValues", mayHurt: true, mayHelp: true, beyondQuota: true},
 		{code: "AbsentValues", mayHurt: true, mayHelp: true},
 		{code: "PullSecrets", mayHelp: true},
+		{code: "PodsWithoutLogin", mayHelp: true},
 		{code: "Login", mayHurt: true, mayHelp: true},
 		{code: "AnonymousPulls", mayHurt: true, mayHelp: true},
 		{code: "Growth", mayHelp: true, occasion: ByNewReplica},
@@ -76,7 +76,7 @@ func stakes() []stake {
 	}
 	for _, code := range []string{
 		// The verdict repeats these.
-		AcceptedOmissions, AcceptedAssumptions, ChosenAlternatives, UnreachedFiles,
+		AcceptedOmissions, AcceptedAssumptions,
 		// These change when pods start, or the run with Pace.
 		"CapacitySettings", "JobSettings", "StartupSettings", "OtherSettings", "OtherKinds", "UnsupportedRules", "Startup",
 		"Outage", "NodeAutoscaler", "NodeCapacity", "NeverPullsFirst", "NamedOperator", "PacePolicy", "WorstSeed",

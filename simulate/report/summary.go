@@ -11,6 +11,11 @@ func (r Result) Summary() (headline, detail string) {
 	if r.Verdict == nil {
 		return "", ""
 	}
+	headline, detail = r.summary()
+	return headline, strings.TrimSpace(r.Coverage.sentence() + " " + detail)
+}
+
+func (r Result) summary() (headline, detail string) {
 	if r.FailsForLostImages() {
 		return r.lostSummary()
 	}
@@ -28,6 +33,9 @@ func (r Result) verdictInWords() (headline string, sentences []string) {
 	v := r.Verdict
 	if v.Result == CannotTell && r.Readings.Disagree() {
 		return r.disagreement()
+	}
+	if v.Result == CannotTell && r.Coverage != nil && r.Coverage.Workloads == 0 {
+		return "Cannot tell whether the pulls succeed: no workload from " + r.Coverage.Input + " is counted.", nil
 	}
 	wait, _ := r.timing(v.Run, byLongestWait)
 	switch v.Result {

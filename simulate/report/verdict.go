@@ -9,7 +9,7 @@ import (
 // Verdict says whether the pulls succeed in the cluster as it is, without Pace and without a remedy.
 type Verdict struct {
 	// Result is DoNotHold if a registry throttles or fails a pull, if an image is missing or denied, if downloads keep a pod waiting for 10 minutes, or if
-	// `plan` replaces a node that runs a lost image. Otherwise it is CannotTell if an assumption has the weight NotCounted, and Hold if none has.
+	// `plan` replaces a node that runs a lost or a preloaded image. Otherwise it is CannotTell if an assumption has the weight NotCounted, and Hold if none has.
 	Result Finding `json:"result"`
 	// OtherPulls is the result without the lost images, if these decide the Result. Otherwise it is empty.
 	OtherPulls Finding `json:"-"`

@@ -2,7 +2,6 @@
 package bounds
 
 import (
-	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -53,23 +52,12 @@ func judged(ctx context.Context, source *importer.Source, plan capture.Plan, sid
 
 func (r *Reading) fails() bool { return r.verdict.Result == report.DoNotHold }
 
-// byCost is positive if a is worse than b.
-func byCost(a, b *Reading) int {
-	switch {
-	case a.fails() && !b.fails():
-		return 1
-	case b.fails() && !a.fails():
-		return -1
-	}
-	return cmp.Or(cmp.Compare(a.verdict.QuotaShare(), b.verdict.QuotaShare()), cmp.Compare(a.verdict.Pulls, b.verdict.Pulls))
-}
-
 func isOpen(g guess.Guess) bool { return g.SettledBy == "" }
 
 // High returns the high reading of an input, and whether it has a low one that differs.
 func High(source *importer.Source, plan capture.Plan) (high *Reading, hasLow bool, err error) {
 	high, err = read(source, plan, guess.High)
-	return high, err == nil && (len(source.Alternatives) > 0 || slices.ContainsFunc(high.Draft.Guesses, isOpen)), err
+	return high, err == nil && slices.ContainsFunc(high.Draft.Guesses, isOpen), err
 }
 
 // Compare judges both readings. It returns the one to show:
@@ -77,62 +65,26 @@ func High(source *importer.Source, plan capture.Plan) (high *Reading, hasLow boo
 //   - If the pulls succeed in both or in neither, that is the high one, so that the margin and the remedies suffice in either case.
 //   - Otherwise it is the low one, in which the rest is not counted. Its verdict is then CannotTell, also once it is saved.
 func Compare(ctx context.Context, source *importer.Source, plan capture.Plan) (shown *Reading, both *report.Readings, err error) {
-	shown, both, err = compare(ctx, source, plan)
-	if err == nil || ctx.Err() != nil || len(source.Alternatives) == 0 {
-		return shown, both, err
-	}
-	// An alternative that cannot be simulated must not keep the user from choosing another.
-	common := *source
-	common.Alternatives = nil
-	common.Together = nil
-	return compare(ctx, &common, plan)
-}
-
-func compare(ctx context.Context, source *importer.Source, plan capture.Plan) (shown *Reading, both *report.Readings, err error) {
-	parts := source.Alternatives
-	if len(parts) == 0 {
-		parts = []*importer.Source{source}
-	}
-	var lows []*Reading
-	for _, part := range parts {
-		low, err := judged(ctx, part, plan, guess.Low)
-		if err != nil {
-			return nil, nil, err
-		}
-		lows = append(lows, low)
-	}
-	low := slices.MinFunc(lows, byCost)
-	worst := slices.MaxFunc(lows, byCost)
-	// Alternatives are only inferred from the files, so the pulls succeed only if they do with all together. If even the cheapest
-	// fails, that sum would only overstate the count.
-	largest := cmp.Or(source.Together, source)
-	if low.fails() {
-		largest = worst.Source
-		plan = withSetups(plan)
-	}
-	high, err := judged(ctx, largest, plan, guess.High)
+	low, err := judged(ctx, source, plan, guess.Low)
 	if err != nil {
 		return nil, nil, err
 	}
-	// Where pods land is partly chance, so a smaller event may be the one that fails.
-	if worst.fails() && !high.fails() {
-		if low.fails() {
-			low = high
-		}
-		high = worst
+	if low.fails() {
+		plan = withSetups(plan)
 	}
-	both = compared(source, low, high)
-	switch {
-	case low.fails(), high.verdict.Result == report.Hold:
-		shown = high
-	case high.fails():
-		if shown, err = read(source, plan, low.Plan.Reading.Side); err == nil {
-			leaveUncounted(shown.Draft, both.Guesses)
-		}
-	default: // something is not counted, and the user has yet to choose among any alternatives
-		shown, err = read(source, plan, guess.High)
+	high, err := judged(ctx, source, plan, guess.High)
+	if err != nil {
+		return nil, nil, err
 	}
-	return shown, both, err
+	if low.fails() && !high.fails() { // where pods land is partly chance, so the smaller event may be the one that fails
+		low, high = high, low
+	}
+	both = compared(low, high)
+	if low.fails() || !high.fails() {
+		return high, both, nil
+	}
+	leaveUncounted(low.Draft, both.Guesses)
+	return low, both, nil
 }
 
 // withSetups returns a plan that counts the mirrors and the logins of the files, so that no remedy advises them again.

@@ -11,14 +11,13 @@ import (
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/plugin/internal/draft"
 	"github.com/pullpace/pace/plugin/internal/guess"
-	"github.com/pullpace/pace/plugin/internal/importer"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate/report"
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
 // compared returns the figures of two readings, and the guesses that they differ by, first the one with most pulls at stake.
-func compared(source *importer.Source, low, high *Reading) *report.Readings {
+func compared(low, high *Reading) *report.Readings {
 	both := report.NewReadings(low.verdict, high.verdict)
 	stakes := stakesOf(both.Registry, low, high)
 	stakeOf := func(g guess.Guess) int64 {
@@ -27,30 +26,16 @@ func compared(source *importer.Source, low, high *Reading) *report.Readings {
 		}
 		return stakes[g.Workload]
 	}
-	unexplained := both.High.Pulls - both.Low.Pulls
 	for _, wording := range guess.Wordings() {
-		if high.Source == source.Together && (wording.Code == guess.OtherOverlays || wording.Code == guess.Namesakes) { // a choice may settle these
-			continue
-		}
 		open := view.Where(high.Draft.Guesses, func(g guess.Guess) bool { return g.Code == wording.Code && isOpen(g) })
 		if len(open) == 0 {
 			continue
 		}
 		subjects, pulls := ranked(open, stakeOf)
-		g := guessOf(wording, subjects, min(pulls, both.High.Pulls), flagsOf(wording, high))
-		if !g.IsRemedy {
-			unexplained -= g.Pulls
-		}
-		both.Guesses = append(both.Guesses, g)
+		both.Guesses = append(both.Guesses, guessOf(wording, subjects, min(pulls, both.High.Pulls), flagsOf(wording, high)))
 	}
 	if matter := view.Where(both.Guesses, func(g report.Guess) bool { return g.Pulls > 0 }); len(matter) > 0 {
 		both.Guesses = matter
-	}
-	if len(source.Alternatives) > 0 {
-		names := view.Each(source.Alternatives, func(s *importer.Source) string { return s.Choice })
-		both.Guesses = slices.Insert(both.Guesses, 0, guessOf(guess.WordingOf(guess.Alternatives), names, max(unexplained, 0), nil))
-		both.Alternatives = len(names)
-		both.Shown = high.Source.Choice
 	}
 	slices.SortStableFunc(both.Guesses, func(a, b report.Guess) int { return cmp.Compare(b.Pulls, a.Pulls) })
 	return both
@@ -128,9 +113,6 @@ func flagsOf(wording guess.Wording, high *Reading) []report.Settlement {
 // leaveUncounted marks the open guesses of a low reading as NotCounted, in place of Assumed.
 func leaveUncounted(d *draft.Scenario, guesses []report.Guess) {
 	for _, g := range guesses {
-		if g.Code == string(guess.Alternatives) { // the import has not counted them
-			continue
-		}
 		all := slices.DeleteFunc(d.Spec.Assumptions, func(a draft.Assumption) bool { return a.Code == g.Code && slices.Contains(a.Objects, g.Objects[0]) })
 		missing := len(view.Where(all, func(a draft.Assumption) bool { return a.Weight == scenario.NotCounted }))
 		d.Spec.Assumptions = slices.Insert(all, missing, draft.Assumption{

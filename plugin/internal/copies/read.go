@@ -32,16 +32,16 @@ func ReadLost(ctx context.Context, c client.Reader, budgets []v1alpha1.PullBudge
 	return Lost(budgets, append(pods, ReadIdle(ctx, c, budgets)...), inScope), err
 }
 
-// ReadIdle returns a [PodOf] each CronJob and each workload without replicas. It sends no request unless a PullBudget records a lost
+// ReadIdle returns a [PodOf] each CronJob and each workload whose template no pod has. It sends no request unless a PullBudget records a lost
 // image. It leaves out the kinds that cannot be listed, because the running pods are worth an answer without them.
 func ReadIdle(ctx context.Context, c client.Reader, budgets []v1alpha1.PullBudget) (pods []corev1.Pod) {
 	if !AnyLost(budgets) {
 		return nil
 	}
-	for _, kind := range imagecheck.IdleKinds() {
+	for _, kind := range imagecheck.Kinds() {
 		_ = cluster.Each(ctx, c, kind.List, func(object client.Object) {
-			if template, owner := imagecheck.IdleTemplate(object); template != nil {
-				pods = append(pods, PodOf(owner.Kind, owner.Namespace, owner.Name, template.Spec))
+			if t := imagecheck.TemplateOf(object); t.Idle {
+				pods = append(pods, PodOf(t.Owner.Kind, t.Owner.Namespace, t.Owner.Name, t.Pod.Spec))
 			}
 		})
 	}

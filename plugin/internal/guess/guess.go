@@ -12,12 +12,10 @@ type Code string
 
 // The codes.
 const (
-	Alternatives      Code = "Alternatives"
 	AutoscalerMaximum Code = "AutoscalerMaximum"
 	Hooks             Code = "Hooks"
 	Namesakes         Code = "Namesakes"
 	NodeSelectors     Code = "NodeSelectors"
-	OtherOverlays     Code = "OtherOverlays"
 	RenewedContainers Code = "RenewedContainers"
 	RepositoryLogin   Code = "RepositoryLogin"
 	RepositoryMirror  Code = "RepositoryMirror"
@@ -49,7 +47,7 @@ func (s Side) Opposite() Side {
 type Reading struct {
 	// Side applies to the guesses that are not settled.
 	Side Side
-	// Settled has what the user knows, by code or by the name of a workload or an overlay.
+	// Settled has what the user knows, by code or by the name of a workload.
 	Settled map[string]Side
 }
 
@@ -60,11 +58,8 @@ func ParseSettled(values []string) (map[string]Side, error) {
 		name, word, _ := strings.Cut(value, "=")
 		name = strings.TrimSpace(name)
 		side := Side(strings.ToLower(strings.TrimSpace(word)))
-		switch {
-		case name == "" || side != Low && side != High:
+		if name == "" || side != Low && side != High {
 			return nil, fmt.Errorf("is %q: want NAME=low or NAME=high, such as NodeSelectors=low", value)
-		case name == string(Alternatives):
-			return nil, fmt.Errorf("cannot settle %s: name one with --choose", name)
 		}
 		settled[name] = side
 	}
@@ -74,7 +69,7 @@ func ParseSettled(values []string) (map[string]Side, error) {
 // Guess is one place at which an import has taken a side.
 type Guess struct {
 	Code Code
-	// Subject is a workload, an overlay or a file, as the scenario calls it.
+	// Subject is a workload or a file, as the scenario calls it.
 	Subject string
 	// Workload is the one whose pulls depend on it. It is empty for a mirror and a login, which have a Registry instead.
 	Workload string

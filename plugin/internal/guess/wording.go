@@ -35,10 +35,6 @@ func WordingOf(code Code) Wording {
 // Wordings returns all kinds of guesses.
 func Wordings() []Wording {
 	return []Wording{{
-		Code:     Alternatives,
-		Noun:     "alternative",
-		Question: "which alternative you deploy (%s)",
-	}, {
 		Code:     RepositoryMirror,
 		Noun:     "place",
 		Question: "whether the nodes use the mirror that is set up in %s",
@@ -62,14 +58,6 @@ func Wordings() []Wording {
 		IfHigh:   "if they do",
 		Low:      "No node is assumed to match the node selector or affinity of %s.",
 		High:     "All nodes are assumed to match the node selector or affinity of %s.",
-	}, {
-		Code:     OtherOverlays,
-		Noun:     "overlay",
-		Question: "whether this cluster runs the overlay %s",
-		IfLow:    "if it does not",
-		IfHigh:   "if it does",
-		Low:      "The cluster is assumed not to run %s whose path names another cluster.",
-		High:     "The cluster is assumed to run %s whose path may name another cluster.",
 	}, {
 		Code:     Namesakes,
 		Noun:     "workload",

@@ -1,13 +1,14 @@
 package importer
 
 import (
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
-	"github.com/pullpace/pace/internal/shell"
+	"github.com/pullpace/pace/internal/redact"
 	"github.com/pullpace/pace/plugin/internal/draft"
 	"github.com/pullpace/pace/plugin/internal/manifest"
 	"github.com/pullpace/pace/plugin/view"
@@ -62,16 +63,12 @@ func (o *Importer) Answer(source *Source, result report.Result) report.Plan {
 			}
 		}
 	}
-	plan.Alternatives = view.Each(o.Manifests.repository.choices.Alternatives, o.choiceOf)
 	if result.Verdict == nil || result.Verdict.Result != report.CannotTell {
 		return plan
 	}
 	switch {
 	case !result.MayLackPulls(): // any other omission may hide a DaemonSet, so only the user can name it
 		plan.AcceptCommand = o.Manifests.repeat() + " --accept " + result.Missing()[0].Code
-	case len(further) == 0 && o.Manifests.repository.choices.Main != "" && onlyUnreached(files.Omissions):
-		plan.DoFirst = "Nothing in the input deploys what is not counted. Unless you apply it by hand, choose what you do deploy:"
-		plan.DoFirstCommand = o.Manifests.repeat() + shell.Command(" --choose %s", o.Manifests.repository.choices.Main)
 	case needsTheCluster(files.Omissions):
 		plan.DoFirst = "Much is not counted, so ask the live cluster: run `plan` without -f, -k and --nodes."
 		plan.DoFirstCommand = ""
@@ -79,18 +76,13 @@ func (o *Importer) Answer(source *Source, result report.Result) report.Plan {
 	return plan
 }
 
-// onlyUnreached reports whether a choice would leave out all that is not counted.
-func onlyUnreached(omissions []manifest.Omission) bool {
-	return !slices.ContainsFunc(omissions, func(m manifest.Omission) bool { return !m.Accepted && !m.Unreached })
-}
-
 // needsTheCluster reports whether much is missing, and no flag adds it.
 func needsTheCluster(omissions []manifest.Omission) bool {
 	open := sets.New[string]()
 	for _, m := range omissions {
 		switch {
-		case m.Accepted, m.Unreached:
-		case m.Cause == manifest.Alternative, m.Cause == manifest.Remote:
+		case m.Accepted:
+		case m.Cause == manifest.Undeployed, m.Cause == manifest.SeveralClusters, m.Cause == manifest.Remote:
 			return false
 		default:
 			open.Insert(m.Handle)
@@ -104,7 +96,7 @@ func inputOf(account []manifest.Entry, further []report.Assumption) *report.Inpu
 	lists := map[manifest.List]*[]report.InputEntry{manifest.Counted: &in.Counted, manifest.NoPull: &in.NoPull, manifest.NotCounted: &in.NotCounted}
 	listed := sets.New[manifest.Entry]()
 	for _, e := range account {
-		if e.List == manifest.NotCounted && listed.Has(e) { // such as a base that several overlays lack
+		if e.List == manifest.NotCounted && listed.Has(e) { // such as a base that several kustomizations lack
 			continue
 		}
 		listed.Insert(e)
@@ -117,4 +109,32 @@ func inputOf(account []manifest.Entry, further []report.Assumption) *report.Inpu
 		in.NotCounted = append(in.NotCounted, report.InputEntry{Name: a.Code, Reason: a.Sentence(len(a.Message)), Code: a.Code})
 	}
 	return in
+}
+
+// Coverage says how many workloads of which input a draft has.
+func (o *Importer) Coverage(d *draft.Scenario) *report.Coverage {
+	names := sets.New(view.Each(d.Spec.Workloads, func(w draft.Workload) string { return w.Name })...)
+	for _, pool := range d.Spec.NodePools {
+		names.Insert(pool.DaemonSets...)
+	}
+	c := &report.Coverage{Workloads: len(names), Input: "the cluster"}
+	switch {
+	case !o.Manifests.Given():
+	case o.anonymize:
+		c.Input = "the manifests"
+	default:
+		const named = 3
+		c.Input = view.Few(view.Each(slices.Concat(o.Manifests.files, o.Manifests.kustomize), describePath), named)
+	}
+	return c
+}
+
+func describePath(path string) string {
+	switch filepath.Clean(path) {
+	case "-":
+		return "standard input"
+	case ".":
+		return "the current directory"
+	}
+	return view.Clean(redact.Credentials(path))
 }

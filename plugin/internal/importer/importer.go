@@ -59,7 +59,8 @@ func (o *Importer) AddFlags(cmd *cobra.Command) {
 	flags.BoolVar(&o.Plan.RollOut, "roll-out", false, "give every workload a new image, except Jobs and bare pods; --assume RenewedContainers=low renews only main containers, and =high renews all")
 	flags.StringSliceVar(&o.Plan.Outages, "outage", nil, "host of a registry that is down for the first hour; may be repeated")
 	flags.StringSliceVar(&o.Plan.Mirrors, "mirror", nil, "host of a registry for which you have a pull-through cache, such as docker.io; may be repeated")
-	flags.StringVar((*string)(&o.Plan.Login), "login", "", "pods pull from Docker Hub with credentials; write --login=paid for a plan without a rate limit")
+	flags.StringVar((*string)(&o.Plan.Login), "login", "", "the pods that have a pull secret, or else all, pull from Docker Hub with credentials; write --login=paid for a plan without a rate limit")
+	flags.BoolVar(&o.Plan.LoginOnNodes, "login-on-nodes", false, "the nodes have the credentials of --login, so pods without a pull secret use them too")
 	flags.StringArrayVar(&o.assume, "assume", nil, "settle a guess, as NAME=low or NAME=high; NAME is its code, such as NodeSelectors, or a workload; may be repeated")
 	flags.Lookup("login").NoOptDefVal = string(capture.FreeLogin)
 	flags.Lookup("grow-to").Annotations = map[string][]string{cli.WantAnnotation: {"a number of nodes, such as 200; for a factor, use --grow-by"}}
@@ -79,6 +80,8 @@ func (o *Importer) Complete(cmd *cobra.Command, _ []string) error {
 		return cli.Usagef("--grow-to is %d: want 1 to %d nodes", o.Plan.GrowTo, maxImportedNodes)
 	case given("grow-by") && !(o.Plan.GrowBy > 1 && o.Plan.GrowBy <= maxImportedNodes):
 		return cli.Usagef("--grow-by is %v: want a factor above 1 that gives at most %d nodes, such as 1.5", o.Plan.GrowBy, maxImportedNodes)
+	case o.Plan.LoginOnNodes && !given("login"):
+		return cli.Usagef("--login-on-nodes requires --login")
 	case given("login"):
 		if err := cli.OneOf("--login", string(o.Plan.Login), string(capture.FreeLogin), string(capture.PaidLogin)); err != nil {
 			return err
@@ -149,12 +152,6 @@ type Source struct {
 	WithDaemonSets func(count int) *Source
 	// IsAnonymous says that its scenarios have hashes in place of names.
 	IsAnonymous bool
-	// Alternatives has the input with each choice that the user has yet to make, and Together the input with all of them. Both are
-	// nil unless every alternative could be read.
-	Alternatives []*Source
-	Together     *Source
-	// Choice names one of those alternatives.
-	Choice string
 
 	files manifest.Result // empty for a cluster
 }
@@ -188,9 +185,7 @@ func (o *Importer) read(ctx context.Context) (*Source, error) {
 		if err != nil {
 			return nil, err
 		}
-		source := o.onNodes(files, names, o.nodes)
-		o.addAlternatives(source, files, names)
-		return source, nil
+		return o.onNodes(files, names, o.nodes), nil
 	}
 	c, err := o.Session.Connect()
 	if err != nil {

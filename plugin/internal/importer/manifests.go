@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/internal/redact"
+	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/plugin/internal/cli"
 	"github.com/pullpace/pace/plugin/internal/manifest"
 	"github.com/pullpace/pace/plugin/internal/repository"
@@ -81,30 +82,29 @@ func (m *ManifestReader) ReadAll(ctx context.Context, s *cli.Session, images map
 		defer s.Env.MuteLibraries()()
 	}
 	m.Reader = manifest.NewReader(m.options(images, owned))
-	paths := slices.Clone(m.files)
-	var built []repository.Built
+	var built []repository.Kustomization
 	for _, folder := range m.kustomize {
 		m.rendering.begin(folder)
 		text, err := s.Env.Kustomize(folder)
 		switch needsHelm := err != nil && strings.Contains(err.Error(), "--enable-helm"); {
 		case needsHelm && m.repository != nil:
-			paths = append(paths, folder)
+			built = append(built, repository.Kustomization{Folder: folder})
 		case needsHelm:
 			return fmt.Errorf("%s uses Helm charts. Run: %s | %s -f -", folder, manifest.KustomizeCharts(folder), m.command())
 		case err != nil:
 			return fmt.Errorf("building the kustomization in %s: %w", folder, redact.Error(err))
 		default:
-			built = append(built, repository.Built{Folder: folder, Text: text})
+			built = append(built, repository.Kustomization{Folder: folder, Text: append([]byte{}, text...)})
 		}
 	}
 	if m.repository == nil {
-		for _, name := range paths {
+		for _, name := range m.files {
 			m.Reader.Read(name, m.recursive)
 		}
 		for _, b := range built {
 			m.Reader.AddBuilt(manifest.Origin{Name: b.Folder}, b.Text)
 		}
-	} else if err := m.repository.read(ctx, m, paths, built); err != nil {
+	} else if err := m.repository.read(ctx, m, m.files, built); err != nil {
 		return err
 	}
 	m.rendering.end()
@@ -149,6 +149,18 @@ func (m *ManifestReader) repeat() string {
 		return m.command()
 	}
 	return m.Reader.Repeat()
+}
+
+// PlanCommand returns the command that simulates a rollout of the same manifests.
+func (m *ManifestReader) PlanCommand() string {
+	command := m.s.Program() + " plan --roll-out --nodes N"
+	for _, name := range m.files {
+		command += shell.Command(" -f %s", name)
+	}
+	for _, folder := range m.kustomize {
+		command += shell.Command(" -k %s", folder)
+	}
+	return command
 }
 
 // PrintNotes prints the first notes of a scenario's files. Its assumptions say the same in fewer words.

@@ -2,7 +2,15 @@ package inventory
 
 import (
 	"context"
+	"fmt"
+	"slices"
 	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/pullpace/pace/internal/kube/workload"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 
@@ -33,11 +41,30 @@ func (i *Inventory) ForSimulation(ctx context.Context, now time.Time) (capture.C
 			return c, err
 		}
 	}
+	if slices.ContainsFunc(c.Pods, func(p corev1.Pod) bool { return len(p.Spec.ImagePullSecrets) > 0 }) {
+		if err := cluster.Unseen(i.readPullSecrets(ctx, &c), &c.Unread, "whether pull secrets exist, which requires list on secrets."); err != nil {
+			return c, err
+		}
+	}
 	var err error
 	if c.Kubelets, err = i.askKubelets(ctx, capture.Samples(c), capture.AskKubelets); err != nil {
 		c.Unread = append(c.Unread, "the configuration of some kubelets, which requires the get permission on nodes/proxy.")
 	}
 	return c, nil
+}
+
+// readPullSecrets reads the names of the pull secrets, and nothing of their contents.
+func (i *Inventory) readPullSecrets(ctx context.Context, c *capture.Cluster) error {
+	found := sets.New[workload.Owner]()
+	note := func(o client.Object) { found.Insert(workload.Owner{Namespace: o.GetNamespace(), Name: o.GetName()}) }
+	for _, kind := range []corev1.SecretType{corev1.SecretTypeDockerConfigJson, corev1.SecretTypeDockercfg} {
+		err := cluster.Each(ctx, i.cluster.Client, cluster.Metadata(corev1.SchemeGroupVersion, "SecretList"), note, client.MatchingFields{"type": string(kind)})
+		if err != nil {
+			return fmt.Errorf("listing secrets: %w", err)
+		}
+	}
+	c.PullSecrets = found
+	return nil
 }
 
 func required[T any](kind *Kind[T], into *[]T) func(context.Context) error {

@@ -29,9 +29,6 @@ type Outcome struct {
 	Reason string
 	// Command counts the part. It is empty if there is no such command.
 	Command string
-	// Unreached says why nothing seems to deploy the part, or is empty. It may be applied by hand, so it forbids an all-clear like
-	// any other, until the user has chosen what is deployed.
-	Unreached string
 }
 
 // Entry is one part of the input, with its outcome.
@@ -55,7 +52,6 @@ func (e Entry) Handle() string { return cmp.Or(e.Name, e.Source) }
 type entry struct {
 	Entry
 	omissions []Omission // any of them outweighs the Outcome
-	unreached string     // see Outcome.Unreached
 	hasItems  bool       // it is a List, whose items have entries instead
 }
 
@@ -76,10 +72,9 @@ func (r *Reader) Enter(source, name string, outcome Outcome) {
 // conclude gives an entry the outcome that the caller of the Reader has found.
 func (r *Reader) conclude(e *entry, outcome Outcome) {
 	e.Outcome = outcome
-	e.unreached = cmp.Or(outcome.Unreached, e.unreached)
 	if outcome.List == NotCounted {
 		subject := e.Handle()
-		if !slices.Contains([]Cause{Alternative, Example, EmptyInput, Remote}, outcome.Cause) { // their cause says it all
+		if !slices.Contains([]Cause{SeveralClusters, EmptyInput, Remote}, outcome.Cause) { // their cause says it all
 			subject += ": " + outcome.Reason
 		}
 		r.omit(e, Omission{Cause: cmp.Or(outcome.Cause, UnknownKind), Subject: subject, Reason: outcome.Reason, Command: outcome.Command}, "")
@@ -98,6 +93,11 @@ func (e *entry) mayStartPods() bool {
 	return !e.hasItems && !e.has(EmptyInput) && (e.List == NotCounted || len(e.omissions) > 0)
 }
 
+// Accepts reports whether the user has accepted the omission that [Reader.Enter] would record.
+func (r *Reader) Accepts(source, name string, cause Cause) bool {
+	return r.isAccepted(&entry{Entry: Entry{Source: source, Name: name}}, cause)
+}
+
 // isAccepted reports whether the user has named an omission: by its cause, its object, its kind, its file, or a directory.
 func (r *Reader) isAccepted(e *entry, cause Cause) bool {
 	if cause == MisnamedKustomization && r.isAccepted(e, Unrendered) { // the wider code includes it
@@ -107,7 +107,7 @@ func (r *Reader) isAccepted(e *entry, cause Cause) bool {
 	source := filepath.Clean(e.Source)
 	return slices.ContainsFunc(r.options.Accept, func(name string) bool {
 		path := filepath.Clean(name)
-		return name != "" && (name == string(cause) || name == e.Name || name == kind || path == source || strings.HasPrefix(source, path+string(filepath.Separator)))
+		return name != "" && (name == string(cause) || name == e.Name || name == kind || e.Source != "" && path == source || strings.HasPrefix(source, path+string(filepath.Separator)))
 	})
 }
 
@@ -120,29 +120,10 @@ func (r *Reader) closeAccount() (account []Entry, omissions []Omission) {
 		if e.List == NotCounted && len(e.omissions) == 0 {
 			r.omit(e, Omission{Cause: UnknownKind, Subject: e.Handle(), Reason: "is not known to Pace, and may start pods"}, "")
 		}
-		if e.unreached != "" && len(e.omissions) > 0 && !e.has(InvalidBudget) { // a PullBudget applies wherever it is
-			r.settle(e)
-		}
 		account = append(account, e.closed())
 		omissions = append(omissions, e.omissions...)
 	}
 	return account, omissions
-}
-
-// LeaveOutUnreached says that the user has chosen what is deployed. See [Outcome.Unreached].
-func (r *Reader) LeaveOutUnreached() { r.hasChoice = true }
-
-// settle leaves out an entry that nothing seems to deploy, or else notes that a choice would.
-func (r *Reader) settle(e *entry) {
-	if !r.hasChoice {
-		for i := range e.omissions {
-			e.omissions[i].Unreached = true
-		}
-		return
-	}
-	e.omissions = nil
-	e.Outcome = Outcome{List: NoPull, Reason: e.unreached}
-	r.Remark(Unreached, e.Handle())
 }
 
 // closed returns the entry with its omissions taken into account. An object of which only a part is counted is not counted.

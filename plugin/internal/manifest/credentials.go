@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/base64"
 	"encoding/json"
+	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -44,4 +45,18 @@ func pullSecretOf(u *unstructured.Unstructured) (secret PullSecret, known bool) 
 		}
 	}
 	return secret, true
+}
+
+// MayLogIn reports whether some pods have a pull secret, of their own or of their ServiceAccount, that may be for a host.
+func (s Surroundings) MayLogIn(namespace string, spec *corev1.PodSpec, host string) bool {
+	secrets := spec.ImagePullSecrets
+	for _, a := range s.ServiceAccounts {
+		if len(secrets) == 0 && a.Namespace == namespace && a.Name == cmp.Or(spec.ServiceAccountName, "default") {
+			secrets = a.ImagePullSecrets
+		}
+	}
+	return slices.ContainsFunc(secrets, func(ref corev1.LocalObjectReference) bool {
+		i := slices.IndexFunc(s.PullSecrets, func(p PullSecret) bool { return p.Namespace == namespace && p.Name == ref.Name })
+		return i < 0 || slices.Contains(s.PullSecrets[i].Hosts, host)
+	})
 }

@@ -90,7 +90,7 @@ func (r *Reader) takeMentions(h helper) (taken []mention) {
 	operators := view.Where(r.objects, func(o *object) bool { return o.runs(h.operators) })
 	for _, o := range r.objects {
 		readsIt := func(operator *object) bool { return operator == o || operator.mounts(o) }
-		if o.at.Unreached != "" || h.operators != "" && !slices.ContainsFunc(operators, readsIt) {
+		if h.operators != "" && !slices.ContainsFunc(operators, readsIt) {
 			continue
 		}
 		o.references = slices.DeleteFunc(o.references, func(ref reference) bool {

@@ -191,7 +191,7 @@ func (r *Reader) interpret(o *object, u *unstructured.Unstructured, typed any) (
 		r.unrendered = append(r.unrendered, toRender)
 		return true, nil
 	}
-	if RoleOf(u) == Installer || IsHelmfile(u) {
+	if RoleOf(u) == Installer || isHelmfile(u) {
 		r.omitInstalled(o)
 	}
 	if u.GetKind() == "" {
@@ -201,6 +201,8 @@ func (r *Reader) interpret(o *object, u *unstructured.Unstructured, typed any) (
 		if r.addSurrounding(o, u) {
 			return true, nil
 		}
+	} else {
+		_, _ = r.surroundings.add(u) // an estimate uses the pull secrets and the limits that it can read
 	}
 	if isAutoscaler(u) {
 		scaler, err := parseAutoscaler(o, u)

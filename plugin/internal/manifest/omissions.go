@@ -18,8 +18,6 @@ type Omission struct {
 	// Accepted says that the user has named the omission. Handle is a name for that.
 	Accepted bool
 	Handle   string
-	// Unreached says that nothing seems to deploy it, so that a choice would leave it out.
-	Unreached bool
 }
 
 // Cause says why something is omitted. It is the code of an assumption.
@@ -27,8 +25,10 @@ type Cause string
 
 // The causes for which an entry is not counted.
 const (
-	// Alternative is one of several things that a repository can deploy, of which the user has chosen none.
-	Alternative Cause = "Alternatives"
+	// Undeployed is a directory with charts or kustomizations below it that the input does not deploy.
+	Undeployed Cause = "UndeployedSources"
+	// SeveralClusters is one of the clusters that the objects of Flux or Argo CD deploy to.
+	SeveralClusters Cause = "SeveralClusters"
 	// Remote is a chart or a base that must be downloaded.
 	Remote Cause = "RemoteSources"
 	// OtherRepository is a path in a repository that is not on this machine.
@@ -50,7 +50,7 @@ const (
 	FailedCommand Cause = "FailedCommands"
 	// Unread is a subdirectory, a link or a template in a directory that was read.
 	Unread Cause = "UnreadFiles"
-	// Example has pods, and is in a place from which repositories seldom deploy.
+	// Example is an object in the notes of a Helm release.
 	Example Cause = "PossibleExamples"
 	// UnknownPods are pods whose images or number an object does not tell.
 	UnknownPods Cause = "UnknownPods"
@@ -74,10 +74,6 @@ const (
 	Tolerated Cause = "ManifestWarnings"
 	// UnsimulatedKind is a kind of Kubernetes that starts no pods, but may change them.
 	UnsimulatedKind Cause = "OtherKinds"
-	// Chosen is an alternative that the user has chosen.
-	Chosen Cause = "ChosenAlternatives"
-	// Unreached is what nothing that the user has chosen deploys, and what would otherwise not be counted.
-	Unreached Cause = "UnreachedFiles"
 	// BoundedHelper is an operator's helper, which is counted with the most pods that it can have.
 	BoundedHelper Cause = "HelperPods"
 	// AssumedCheckout is a repository that is taken to be the directory that was read.
@@ -113,8 +109,8 @@ func (r *Reader) leaveOut(cause Cause, o *object, why string) {
 	r.omit(o.at.entry, Omission{Cause: cause, Subject: o.subject + ": " + why, Reason: why}, o.subject+": "+why)
 }
 
-// IsHelmfile reports whether a document lists releases for Helmfile or a similar tool.
-func IsHelmfile(u *unstructured.Unstructured) bool {
+// isHelmfile reports whether a document lists releases for Helmfile or a similar tool.
+func isHelmfile(u *unstructured.Unstructured) bool {
 	return u.GetKind() == "" && len(mapsIn(u.Object["releases"])) > 0
 }
 

@@ -27,10 +27,6 @@ type Origin struct {
 	Metadata Metadata
 	// Scope tells apart namesakes without a namespace, which are installed separately.
 	Scope string
-	// Unreached says why nothing seems to deploy the text, or is empty. See [Outcome.Unreached].
-	Unreached string
-	// Overlay is the path of the overlay that deploys the text, if that may be meant for another cluster than the chosen one.
-	Overlay string
 	// Outcomes says what became of the objects that deploy other manifests. The Reader handles those that it lacks.
 	Outcomes map[ID]*Outcome
 }

@@ -67,7 +67,6 @@ type Reader struct {
 	remarks     []Omission
 	remarked    map[Omission]bool
 	leftOut     []string // pods that no workload stands for
-	hasChoice   bool     // see LeaveOutUnreached
 
 	surroundings Surroundings
 
@@ -205,7 +204,6 @@ type place struct {
 // entered returns the place with a new entry, for what begins in a line of the document.
 func (r *Reader) entered(at place, line int) place {
 	at.entry = r.enter(at.Name, at.linesAbove+max(line, 1))
-	at.entry.unreached = at.Unreached
 	if at.Rendered {
 		at.entry.Line = 0
 	}

@@ -17,8 +17,10 @@ import (
 type reference struct {
 	image        string // with its registry, and with a tag only if the object has one
 	registry     string
-	inImageField bool // a field such as "image" has it as its whole value
-	mayBeLogin   bool // it may as well be a user with a password, so its tag must not be printed
+	inImageField bool   // a field such as "image" has it as its whole value
+	mayBeLogin   bool   // it may as well be a user with a password, so its tag must not be printed
+	hasPath      bool   // it is written with a slash, which few names of users have
+	name         string // of the variable, the flag or the field that has it
 }
 
 // Almost any word is a valid image reference, so a text counts as one only if the name before it says so, or if it has a shape
@@ -115,7 +117,8 @@ func (s *referenceSearch) inMapping(mapping map[string]any, name string, isField
 	repository := cmp.Or(textIn(mapping, "repository"), textIn(mapping, "reference"))
 	if isImage && repository != "" { // as charts and image volumes have it
 		image := strings.TrimPrefix(textIn(mapping, "registry")+"/"+repository, "/")
-		s.add(strings.TrimSuffix(image+":"+textIn(mapping, "tag"), ":"), isField, false)
+		image = strings.TrimSuffix(image+":"+textIn(mapping, "tag"), ":")
+		s.add(image, name, isField, judgeSecrecy(image, true, notSecret) != notSecret)
 		return
 	}
 	outer := s.parent
@@ -166,7 +169,7 @@ func (s *referenceSearch) inText(text, name string, isField bool) {
 		c.isAddress = strings.Contains(word, "/") && addressName.MatchString(cmp.Or(before.last, name))
 		if !isKey && c.isImage() {
 			if is := s.secrecyOfWord(c, name, before.nameOf(gap), rest); is != secret {
-				s.add(c.text, named && isField, is == maybeSecret)
+				s.add(c.text, cmp.Or(before.nameOf(gap), name), named && isField, is == maybeSecret)
 			}
 		}
 		before.push(word, isKey)
@@ -298,9 +301,9 @@ func (c candidate) isImage() bool {
 }
 
 // add records a text if it is a valid reference.
-func (s *referenceSearch) add(text string, inImageField, mayBeLogin bool) {
+func (s *referenceSearch) add(text, name string, inImageField, mayBeLogin bool) {
 	image, registry, valid := inspect.NormalImage(text)
-	ref := reference{image: string(image), registry: registry, inImageField: inImageField, mayBeLogin: mayBeLogin}
+	ref := reference{image: string(image), registry: registry, inImageField: inImageField, mayBeLogin: mayBeLogin, hasPath: strings.Contains(text, "/")}
 	if repositoryOf(text) == text { // whoever reads the value may add a tag other than "latest"
 		ref.image = repositoryOf(ref.image)
 	}
@@ -311,6 +314,7 @@ func (s *referenceSearch) add(text string, inImageField, mayBeLogin bool) {
 		s.seen = map[reference]bool{}
 	}
 	s.seen[ref] = true
+	ref.name = name
 	s.found = append(s.found, ref)
 }
 

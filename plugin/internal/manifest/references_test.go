@@ -31,7 +31,7 @@ func TestImagesOutsideOfTemplatesAreNamed(t *testing.T) {
 		container(`command: [run, --engine-image, "acme/engine:head", --helper-image, busybox, debug]`):                                   "acme/engine:head busybox",
 		container(`args: ["--reloader=quay.io/acme/reloader:v1", "--shell=busybox:1.36"]`):                                                "busybox:1.36 quay.io/acme/reloader:v1",
 		container(`env: [{name: RELATED_IMAGE_A, value: acme/a}, {name: B, value: "acme/b:2.0"}]`):                                        "acme/a acme/b:2.0",
-		container(`env: [{name: IMAGES, value: "a:x,r.test:5000/b"}, {name: C, value: c` + digest + `}]`):                                 "a:x c" + digest + " r.test:5000/b",
+		container(`env: [{name: IMAGES, value: "a:x,r.test:5000/b"}, {name: C, value: c` + digest + `}]`):                                 "REDACTED c" + digest + " r.test:5000/b",
 		container(`args: [sh, -c, "docker pull redis:7.2 && crane ls ghcr.io/acme/b:${TAG}"]`):                                            "ghcr.io/acme/b redis:7.2",
 		configMap("helper:\n  image: \"acme/helper\"\n  other: registry.k8s.io/pause:3.10"):                                               "acme/helper registry.k8s.io/pause:3.10",
 		configMap(`{"sidecarImage": "envoy:edge", "image": {"pullPolicy": "x"}}`):                                                         "envoy:edge",
@@ -40,7 +40,7 @@ func TestImagesOutsideOfTemplatesAreNamed(t *testing.T) {
 		"kind: Any\nspec: {proxy: {enabled: false, image: \"acme/proxy:2\"}}":                                                             "acme/proxy:2",
 		"kind: CustomResourceDefinition\nspec: {properties: {image: {default: \"acme/a:1\", description: \"such as quay.io/acme/b:1\"}}}": "acme/a:1",
 		configMap("a:\n  image:\n    registry: r.test\n    repository: acme/a\nb:\n  image: busybox\nc: {\"image\":\"nginx\"}"):           "busybox nginx r.test/acme/a",
-		container(`env: [{name: IMAGE_WORKER, value: "worker:abc"}, {name: W, value: "acme/w:prod"}, {name: S, value: "shop/api:http"}]`): "acme/w:prod worker:REDACTED",
+		container(`env: [{name: IMAGE_WORKER, value: "worker:abc"}, {name: W, value: "acme/w:prod"}, {name: S, value: "shop/api:http"}]`): "REDACTED acme/w:prod",
 		container(`env: [{name: HELPER, value: "redis:7"}], args: [--runner, "node:22", "docker run --rm postgres:16 psql"]`):             "node:22 postgres:16 redis:7",
 
 		// None of these is an image.

@@ -124,6 +124,21 @@ func sourceFlags(sources []Source) (flags string) {
 // Repeat returns the command as the user has typed it.
 func (r *Reader) Repeat() string { return r.options.Command + sourceFlags(r.options.Sources) }
 
+// RepeatWith is Repeat with other paths in place of some values of -f.
+func (r *Reader) RepeatWith(paths map[string][]string) string {
+	var sources []Source
+	for _, s := range r.options.Sources {
+		if s.Flag != "-f" || paths[s.Path] == nil {
+			sources = append(sources, s)
+			continue
+		}
+		for _, path := range paths[s.Path] {
+			sources = append(sources, Source{Flag: "-f", Path: path})
+		}
+	}
+	return r.options.Command + sourceFlags(sources)
+}
+
 // Piped returns a command line that gives the output of one command to another as a further -f.
 func Piped(render, pace string) string {
 	if strings.Contains(pace+" ", " -f - ") { // standard input is taken

@@ -12,13 +12,12 @@ import (
 	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/redact"
 	"github.com/pullpace/pace/plugin/cluster"
-	"github.com/pullpace/pace/plugin/view"
 )
 
 // Result is what all files together would start.
 type Result struct {
 	Workloads []Workload
-	// Surroundings is empty unless Options.Scenario is set.
+	// Surroundings is checked for mistakes only if Options.Scenario is set.
 	Surroundings Surroundings
 	// Omissions has all of the input that may change pulls or waits, and that the other fields lack.
 	Omissions []Omission
@@ -73,10 +72,7 @@ func (r *Reader) Result(namespace string) Result {
 	}
 	result := Result{Unpriced: r.findUnpriced(), Surroundings: r.surroundings}
 	for _, o := range r.objects {
-		for _, w := range o.workloads {
-			w.Overlay = o.at.Overlay
-			result.Workloads = append(result.Workloads, w)
-		}
+		result.Workloads = append(result.Workloads, o.workloads...)
 		r.countWorkloads(o)
 	}
 	result.Workloads = append(result.Workloads, helperJobs...)
@@ -243,20 +239,20 @@ func (r *Reader) findUnpriced() (others []Unpriced) {
 		}
 	}
 	reported := map[string]bool{}
-	// An image is reported for an object that is deployed, if any mentions it.
-	isUnreached := func(o *object) bool { return o.at.Unreached != "" }
-	for _, o := range slices.Concat(slices.DeleteFunc(slices.Clone(r.objects), isUnreached), view.Where(r.objects, isUnreached)) {
+	for _, o := range r.objects {
 		for _, ref := range o.references {
 			if reported[ref.image] || priced[ref.image] && ref.inImageField {
 				continue
 			}
 			unpriced := Unpriced{Image: ref.image, Registry: ref.registry, Where: o.subject}
-			if ref.mayBeLogin && !priced[ref.image] { // what a container runs is an image
-				unpriced.Image, unpriced.Registry = ref.withoutPassword()
+			subject := ref.image
+			if image, registry, isWhole := ref.printable(); !isWhole && !priced[ref.image] { // what a container runs is an image
+				unpriced = Unpriced{Image: image, Registry: registry, Where: o.subject + ref.place()}
+				subject = image + " in " + unpriced.Where
 			}
-			why := "mentions the image " + unpriced.Image + ", with which an operator may start pods"
+			why := "mentions the image " + unpriced.Image + ref.place() + ", with which an operator may start pods"
 			if !priced[ref.image] {
-				r.omit(o.at.entry, Omission{Cause: UncountedImage, Subject: unpriced.Image, Reason: why}, "")
+				r.omit(o.at.entry, Omission{Cause: UncountedImage, Subject: subject, Reason: why}, "")
 			}
 			reported[ref.image] = true
 			switch {

@@ -47,7 +47,7 @@ func compareSetups(a, b Setup) int {
 
 // addSetupsOf records the setups in an object that is deployed.
 func (r *Reader) addSetupsOf(o *object, u *unstructured.Unstructured) {
-	if !r.options.Scenario || o.at.Unreached != "" {
+	if !r.options.Scenario {
 		return
 	}
 	source := o.at.Name

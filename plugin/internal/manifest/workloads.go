@@ -32,8 +32,6 @@ type Workload struct {
 	Fewest *int32
 	// Most is the maximum of an object that also sets a number of pods, or 0. Deployment has that number.
 	Most int32
-	// Overlay is that of the object's [Origin].
-	Overlay string
 
 	countedBy  string // what the number of pods depends on; empty if the object sets it
 	chosenBy   string // who chooses an image that the object does not name; empty if it names all

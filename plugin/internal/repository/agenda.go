@@ -2,8 +2,6 @@ package repository
 
 import (
 	"context"
-
-	"github.com/pullpace/pace/plugin/internal/manifest"
 )
 
 // agenda has the deployers that are yet to be followed. Their variables and values may come from what another one deploys.
@@ -25,10 +23,7 @@ func (g *rendering) followAll(ctx context.Context) {
 	for d := g.next(); d != nil && ctx.Err() == nil && g.refusal == nil; d = g.next() {
 		if !d.followed {
 			d.followed = true
-			outputs, gaps := len(g.outputs), len(g.gaps)
-			*d.outcome = d.qualify(g.follow(ctx, d))
-			d.outputs = g.outputs[outputs:]
-			d.isComplete = d.outcome.List != manifest.NotCounted && len(g.gaps) == gaps
+			*d.outcome = g.follow(ctx, d)
 		}
 	}
 }

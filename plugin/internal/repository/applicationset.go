@@ -50,20 +50,7 @@ type generation struct {
 	*rendering
 	at site
 	templating
-	cluster   parameters        // of the generator "clusters"
 	elsewhere *manifest.Outcome // set if a generator reads another repository
-}
-
-func (g *rendering) newGeneration(at site, spec applicationSet, cluster string) *generation {
-	return &generation{rendering: g, at: at, templating: templating{isGo: spec.GoTemplate, trace: newTrace()}, cluster: g.parametersOf(cluster)}
-}
-
-// ungenerated is the outcome of a set whose Applications are unknown.
-func ungenerated(err error) manifest.Outcome {
-	if errors.Is(err, errUnknownCluster) {
-		return notCounted(manifest.UnknownValues, "cannot be rendered: "+brief(err))
-	}
-	return notCounted(manifest.Unrendered, "cannot be rendered: "+brief(err))
 }
 
 func (g *rendering) followApplicationSet(d *deployer) manifest.Outcome {
@@ -71,26 +58,18 @@ func (g *rendering) followApplicationSet(d *deployer) manifest.Outcome {
 	if err := applySpec(d, d.object, &spec); err != nil {
 		return *invalid(err)
 	}
-	run := g.newGeneration(d.at, spec, everyCluster)
+	run := &generation{rendering: g, at: d.at, templating: templating{isGo: spec.GoTemplate}}
 	text, err := run.applications(spec)
-	rendered := manifest.Outcome{List: manifest.Counted, Reason: "is rendered, and its Applications have their own entries"}
 	switch {
-	case err == nil && len(run.trace.comparisons) == 0:
+	case err == nil:
 		g.addProduct(d.at, &product{text: text}, manifest.Origin{Found: true, Namespace: d.namespace}, "")
-		return rendered
+		return manifest.Outcome{List: manifest.Counted, Reason: "is rendered, and its Applications have their own entries"}
 	case g.hasApplicationsOf(d, spec):
 		return noPull(manifest.AlreadyRendered)
-	case err == nil:
-		g.clusterSets = append(g.clusterSets, clusterSet{at: d.at, namespace: d.namespace, spec: spec, generated: map[string]bool{}})
-		g.comparedClusters[otherClusters] = true
-		for _, c := range run.trace.comparisons {
-			g.comparedClusters[g.destination(withoutUser(c.literal))] = true
-		}
-		return rendered
 	case run.elsewhere != nil:
 		return *run.elsewhere
 	}
-	outcome := ungenerated(err)
+	outcome := notCounted(manifest.Unrendered, "cannot be rendered: "+brief(err))
 	if !manifest.IsManifest(d.at.file) || manifest.IsKustomization(filepath.Base(d.at.file)) || filepath.Base(d.at.file) == chartFile {
 		return outcome
 	}
@@ -157,7 +136,7 @@ func (run *generation) generate(entry map[string]json.RawMessage) (all []paramet
 	case "list":
 		all = spec.Elements
 	case "clusters":
-		all = []parameters{run.cluster}
+		err = errors.New("it depends on the clusters of Argo CD, which the files do not list")
 	case "git":
 		all, err = run.fromGit(spec)
 	case "matrix":
@@ -183,11 +162,7 @@ func (run *generation) matrix(pair []map[string]json.RawMessage) (all []paramete
 		return nil, err
 	}
 	for _, first := range firsts {
-		known := first
-		if pair[1]["clusters"] != nil { // its values may test the cluster, and would otherwise take the name for empty
-			known = merged(run.cluster, first)
-		}
-		second, err := run.fillGenerator(pair[1], known)
+		second, err := run.fillGenerator(pair[1], first)
 		if err != nil {
 			return nil, err
 		}
@@ -210,9 +185,6 @@ func (run *generation) fromGit(spec generator) (all []parameters, err error) {
 	patterns, wantsFiles := slices.Concat(spec.Directories, spec.Files), len(spec.Directories) == 0
 	found := map[string]string{} // by their paths in the repository
 	for _, p := range patterns {
-		if namesCluster(p.Path + " " + spec.Revision) {
-			return nil, fmt.Errorf("the path of its generator git %w", errUnknownCluster)
-		}
 		if p.Exclude {
 			continue
 		}

@@ -15,12 +15,7 @@ import (
 	"github.com/pullpace/pace/plugin/internal/manifest"
 )
 
-const (
-	argoGroup = "argoproj.io"
-	// These are Argo CD's names for the cluster that it runs in.
-	ownCluster = "in-cluster"
-	ownServer  = "https://kubernetes.default.svc"
-)
+const argoGroup = "argoproj.io"
 
 // application has the fields of an Application's spec that decide what it deploys.
 type application struct {
@@ -103,27 +98,19 @@ func (g *rendering) followApplication(ctx context.Context, d *deployer) *manifes
 	if err := applySpec(d, d.object, &spec); err != nil {
 		return invalid(err)
 	}
-	destination := cmp.Or(spec.Destination.Name, withoutUser(spec.Destination.Server))
-	d.at.cluster = g.destination(destination)
+	d.at.cluster = destination(cmp.Or(spec.Destination.Name, withoutUser(spec.Destination.Server)))
 	if metadata := spec.SyncPolicy.ManagedNamespaceMetadata; metadata != nil { // its labels may inject sidecars
 		namespace := map[string]any{"apiVersion": "v1", "kind": "Namespace", "metadata": merged(metadata, map[string]any{"name": spec.Destination.Namespace})}
 		text, _ := json.Marshal(namespace) // cannot fail: it was JSON
 		g.addProduct(d.at, &product{text: text}, manifest.Origin{Found: true}, "")
 	}
 	var failure *manifest.Outcome
-	sources, before := spec.deployedSources(), len(g.outputs)
+	sources := spec.deployedSources()
 	if len(sources) == 0 {
 		failure = new(notCounted(manifest.Unrendered, "has no source"))
 	}
 	for _, s := range sources {
-		if namesCluster(s.Path + " " + s.RepoURL) {
-			failure = cmp.Or(failure, new(notCounted(manifest.UnknownValues, "has a source whose path "+errUnknownCluster.Error())))
-		} else {
-			failure = cmp.Or(failure, g.addSource(ctx, d, spec, s))
-		}
-	}
-	if isRepeated(d.GetName(), destination) && slices.ContainsFunc(g.outputs[before:], (*output).hasPods) {
-		d.unapplied = append(d.unapplied, "its copies for further clusters, which have the same destination")
+		failure = cmp.Or(failure, g.addSource(ctx, d, spec, s))
 	}
 	if failure != nil && failure.Command == "" {
 		return new(g.renderedBy(shell.Command("argocd app manifests %s", d.GetName()), "", *failure))
@@ -136,15 +123,11 @@ func (g *rendering) addSource(ctx context.Context, d *deployer, app application,
 	at, dir := d.at, ""
 	origin := manifest.Origin{Found: true, Namespace: app.Destination.Namespace, Scope: at.name}
 	s = buildEnvironmentOf(d, app, s).apply(s)
-	if s.selectsByCluster() {
-		d.unapplied = append(d.unapplied, "a file, a revision or a patch that "+errUnknownCluster.Error())
-	}
 	if !s.isRemoteChart() {
 		var failure *manifest.Outcome
 		if dir, at.source, failure = g.locate(at, s.at(s.Path)); failure != nil {
 			return failure
 		}
-		at.folder = dir
 		g.folders = append(g.folders, dir)
 		for _, name := range []string{".argocd-source.yaml", ".argocd-source-" + d.GetName() + ".yaml"} {
 			if g.has(dir, name) {
@@ -160,7 +143,7 @@ func (g *rendering) addSource(ctx context.Context, d *deployer, app application,
 		return new(notCounted(manifest.Unrendered, "uses a plugin of Argo CD, which Pace does not run"))
 	case s.isRemoteChart() || g.has(dir, chartFile) && (asksForHelm || g.kustomizationIn(dir) == ""):
 		rel, failure := g.argoRelease(d, at, app, s, dir)
-		return cmp.Or(g.addProduct(at, g.chartAt(ctx, at, rel), origin, ""), failure)
+		return cmp.Or(g.addProduct(at, g.template(ctx, at, rel), origin, ""), failure)
 	case g.kustomizationIn(dir) != "" && s.Directory == argoDirectory{}:
 		return g.addProduct(at, g.buildAsArgo(ctx, at, dir, s.Kustomize), origin, "")
 	case !g.isDir(dir):
@@ -174,7 +157,7 @@ func (g *rendering) addSource(ctx context.Context, d *deployer, app application,
 	return failure
 }
 
-// useAll keeps the files in and below a directory from being roots.
+// useAll records that the files in and below a directory are deployed, in a way that Pace cannot render.
 func (g *rendering) useAll(at site, dir string) {
 	for _, f := range g.files {
 		if dir != "" && dir != at.source.top && within(f.path, dir) {

@@ -32,9 +32,8 @@ type capabilities struct {
 	apis    []string // such as autoscaling/v2, or autoscaling/v2/HorizontalPodAutoscaler
 }
 
-// forAnyCluster renders the chart in a directory. doubt says why a cluster may get other pods, or is empty. unknown says
-// where the chart gets a placeholder for the name of the cluster.
-func (r *repository) forAnyCluster(dir string, values []byte, stated capabilities, unknown taint, render func(capabilities) ([]byte, error)) (text []byte, doubt string, err error) {
+// forAnyCluster renders the chart in a directory. doubt says why a cluster may get other pods, or is empty.
+func (r *repository) forAnyCluster(dir string, values []byte, stated capabilities, render func(capabilities) ([]byte, error)) (text []byte, doubt string, err error) {
 	asked := questions{apis: sets.New[string]()}
 	asked.read("values.yaml", values)
 	r.walk(dir, dir, func(inside, path string, isDir bool) {
@@ -61,9 +60,6 @@ func (r *repository) forAnyCluster(dir string, values []byte, stated capabilitie
 		if other, err := render(capabilities{version: oldestKubernetes, apis: cluster.apis}); err == nil && !r.haveSamePods(text, other) {
 			doubt = "has pods that depend on the version of Kubernetes"
 		}
-	}
-	if name := testOfCluster(asked.templates, unknown); name != "" {
-		doubt = "tests the name or the address of the cluster in " + name + ", on which its pods may depend"
 	}
 	if asked.lookupIn != "" {
 		doubt = "looks up objects of the cluster in " + asked.lookupIn + ", on which its pods may depend"
@@ -102,7 +98,6 @@ type questions struct {
 	forAPIs    bool
 	apis       sets.Set[string] // that they may ask for, and that are not built in
 	lookupIn   string           // a template whose lookup may decide about pods
-	templates  []chartTemplate
 	unpacked   input.Size
 }
 
@@ -122,7 +117,6 @@ func (q *questions) read(name string, text []byte) {
 	if !isValues && !strings.Contains(name, "templates/") || path.Base(name) == "NOTES.txt" {
 		return
 	}
-	q.addTemplates(name, text, isValues)
 	q.forVersion = q.forVersion || has(".KubeVersion")
 	q.forAPIs = q.forAPIs || has(".APIVersions")
 	if isValues || has(".APIVersions") || has("include ") { // a helper may ask for it
@@ -140,17 +134,6 @@ func (q *questions) read(name string, text []byte) {
 		isHelper := strings.HasPrefix(path.Base(name), "_")
 		if isHelper && string(call[1]) != `"Secret"` || !isHelper && podFields.Match(text) {
 			q.lookupIn = name
-		}
-	}
-}
-
-func (q *questions) addTemplates(name string, text []byte, isValues bool) {
-	if !isValues {
-		q.templates = append(q.templates, chartTemplate{name: name, text: string(text)})
-	} else if bytes.Contains(text, []byte("{{")) {
-		values, _ := parseValues(text) // Helm reports a mistake
-		for _, value := range textsIn(values) {
-			q.templates = append(q.templates, chartTemplate{name: name, text: value})
 		}
 	}
 }

@@ -82,12 +82,12 @@ func (g *rendering) locate(at site, p gitPath) (found string, in *source, failur
 }
 
 // topWith returns the top directory of a source's repository, if that has a path.
-func (g *rendering) topWith(s *source, inside string) string {
+func (r *repository) topWith(s *source, inside string) string {
 	if inside == "." {
 		return cmp.Or(s.top, s.dir)
 	}
-	for _, top := range g.possibleTops(s) {
-		if path := filepath.Join(top, inside); g.exists(path) {
+	for _, top := range r.possibleTops(s) {
+		if path := filepath.Join(top, inside); r.exists(path) {
 			return top
 		}
 	}
@@ -96,14 +96,14 @@ func (g *rendering) topWith(s *source, inside string) string {
 
 // possibleTops returns the directories in which the paths of a source's repository may begin, the likeliest first. Without Git, the
 // source may be any directory of its repository, and those far above it have nothing to do with it.
-func (g *rendering) possibleTops(s *source) (tops []string) {
+func (r *repository) possibleTops(s *source) (tops []string) {
 	const mostLevels = 4
 	for _, dir := range append([]string{s.dir}, ancestors(filepath.Dir(s.dir))...) {
 		if len(tops) == mostLevels || dir != s.dir && len(ancestors(dir)) == 1 { // such as /tmp and /home
 			break
 		}
 		tops = append(tops, dir)
-		if g.has(dir, "LICENSE") || g.has(dir, ".github") || dir == s.top {
+		if r.has(dir, "LICENSE") || r.has(dir, ".github") || dir == s.top {
 			break
 		}
 	}

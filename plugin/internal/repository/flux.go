@@ -67,9 +67,6 @@ func (g *rendering) followKustomization(ctx context.Context, d *deployer) *manif
 	if err := applySpec(d, d.object, &spec); err != nil {
 		return invalid(err)
 	}
-	if g.detail == outline && spec.Path == "" { // a patch is likely to set it
-		return nil
-	}
 	d.at.cluster = cmp.Or(spec.KubeConfig.SecretRef.Name, spec.KubeConfig.ConfigMapRef.Name, d.at.cluster)
 	dir, from, failure := g.locateInSource(d, spec.SourceRef, spec.Path)
 	if failure != nil {
@@ -80,9 +77,6 @@ func (g *rendering) followKustomization(ctx context.Context, d *deployer) *manif
 	resources := g.resourcesIn(d.at, from, dir)
 	if len(resources) == 0 { // such as a submodule that is not checked out
 		return new(notCounted(manifest.EmptyInput, "deploys "+g.show(dir)+", which has no manifests"))
-	}
-	if g.detail == outline {
-		return g.addProduct(d.at, g.outlineOf(slices.Concat(resources, g.componentsIn(dir, spec.Components, true))), manifest.Origin{}, "")
 	}
 	made := *g.buildAsFlux(ctx, d, spec, resources)
 	if made.failure != nil { // the build may not have got to all

@@ -15,9 +15,6 @@ import (
 	"github.com/pullpace/pace/plugin/internal/manifest"
 )
 
-// chartTests matches the directories in which a chart has the values and the objects for its own tests.
-var chartTests = regexp.MustCompile(`^(ci|tests?)$`)
-
 // release is a chart with all that is needed to render it.
 type release struct {
 	name, namespace string
@@ -48,19 +45,16 @@ type pulledChart struct {
 	err error
 }
 
-// renderChartRoot renders a chart that nothing else deploys.
+// renderChartRoot renders a chart that the user has named.
 func (g *rendering) renderChartRoot(ctx context.Context, at site, x *root) *product {
-	dir := filepath.Dir(x.files[0])
-	rel := release{name: strings.ToLower(g.chartName(dir)), dir: dir, layers: []layer{{values: g.values}}}
-	if x.values != "" {
-		rel.layers = []layer{{path: x.values}}
-	} else if len(g.Values) == 0 {
+	dir := x.dir()
+	if len(g.Values) == 0 {
 		g.remarks = append(g.remarks, manifest.Omission{Cause: manifest.DefaultValues, Subject: g.show(dir)})
 	}
-	made := g.chartAt(ctx, at, rel)
+	made := g.template(ctx, at, release{name: strings.ToLower(g.chartName(dir)), dir: dir, layers: []layer{{values: g.values}}})
 	// A chart that renders nothing without its own values is not meant to be installed that way.
-	isEmpty := g.detail == exact && made.failure == nil && len(made.gaps) == 0 && len(g.documentsOf(made.text)) == 0
-	if isEmpty && x.values == "" && g.chartMayHavePods(at.source, dir) {
+	isEmpty := made.failure == nil && len(made.gaps) == 0 && len(g.documentsOf(made.text)) == 0
+	if isEmpty && g.chartMayHavePods(at.source, dir) {
 		const why = "renders no objects, because its values switch off its workloads. Name the values that you install it with in --values"
 		return &product{used: made.used, failure: new(notCounted(manifest.UnknownValues, why))}
 	}
@@ -85,6 +79,23 @@ func (r *repository) chartMayHavePods(s *source, dir string) (may bool) {
 		})
 	}
 	return may
+}
+
+// withLocalDependencies adds the directory of a chart to some others, with those of the charts that it names by a path.
+func (r *repository) withLocalDependencies(s *source, dir string, dirs []string) []string {
+	if slices.Contains(dirs, dir) || !r.mayRead(s, dir) {
+		return dirs
+	}
+	dirs = append(dirs, dir)
+	for _, u := range slices.Concat(r.documents(filepath.Join(dir, chartFile)), r.documents(filepath.Join(dir, "requirements.yaml"))) {
+		listed, _ := u.Object["dependencies"].([]any)
+		for _, entry := range listed {
+			if path, isLocal := strings.CutPrefix(dependencyOf(entry).Repository, "file://"); isLocal {
+				dirs = r.withLocalDependencies(s, r.real(filepath.Join(dir, path)), dirs)
+			}
+		}
+	}
+	return dirs
 }
 
 func hasRemoteDependency(chart *object) bool {
@@ -149,7 +160,7 @@ func (g *rendering) runHelm(ctx context.Context, at site, rel release, made *pro
 		}
 	}
 	stdin, _ := json.Marshal(merged(nil, values)) // cannot fail: it was JSON
-	text, doubt, err := g.forAnyCluster(dir, stdin, rel.cluster, chartTaint(rel, values), func(c capabilities) ([]byte, error) {
+	text, doubt, err := g.forAnyCluster(dir, stdin, rel.cluster, func(c capabilities) ([]byte, error) {
 		return g.helm(ctx, stdin, rel.arguments(dir, c)...)
 	})
 	if i := slices.IndexFunc(made.gaps, func(missing gap) bool { return missing.outcome.Cause == manifest.Remote }); err != nil && i >= 0 {
@@ -162,9 +173,6 @@ func (g *rendering) runHelm(ctx context.Context, at site, rel release, made *pro
 	}
 	if name := unknownValueOf(rel, values); name != "" {
 		doubt = "has the value " + name + ", which is encrypted or a variable that the files do not set"
-	}
-	if keyNamesCluster(rel, values) {
-		doubt = "has a value whose name " + errUnknownCluster.Error()
 	}
 	if doubt != "" {
 		made.gaps = append(made.gaps, gap{name: "Chart/" + g.chartName(dir), outcome: notCounted(manifest.UnknownValues, doubt)})

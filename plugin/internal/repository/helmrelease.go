@@ -62,11 +62,8 @@ func (g *rendering) followHelmRelease(ctx context.Context, d *deployer) *manifes
 	rel.layers = append(rel.layers, layer{values: spec.Values})
 	rel.skipHooks = spec.Install.DisableHooks && spec.Upgrade.DisableHooks
 	rel.withTests = spec.Test.Enable
-	made := *g.chartAt(ctx, d.at, rel)
+	made := *g.template(ctx, d.at, rel)
 	for _, p := range spec.PostRenderers {
-		if g.detail != exact {
-			break
-		}
 		if text, err := g.postRender(made.text, p); err == nil {
 			made.text = text
 		} else {
@@ -99,6 +96,9 @@ func (g *rendering) findChart(d *deployer, spec helmRelease, rel *release) *mani
 			rel.layers = append(rel.layers, layer{path: filepath.Join(d.at.source.top, name), optional: chart.IgnoreMissingValuesFiles})
 		}
 		return nil
+	}
+	if chart.SourceRef.Name == "" && len(d.unapplied) > 0 {
+		return new(notCounted(manifest.Unrendered, "names its chart with fields that Pace does not know: "+strings.Join(d.unapplied, ", ")))
 	}
 	var from fluxSource
 	if u := g.find(d, chart.SourceRef); u == nil || applySpec(d, u, &from) != nil {

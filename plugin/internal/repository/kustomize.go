@@ -17,9 +17,6 @@ import (
 // build builds the kustomization in a directory. Flux and Argo CD write their settings into that file, and edited is the result,
 // or nil. If the directory has no kustomization, edited is built as if it were in generatedFolder.
 func (g *rendering) build(ctx context.Context, at site, dir string, edited []byte) *product {
-	if g.detail == outline {
-		return g.outlineOf([]string{dir})
-	}
 	return g.cached(at.name, "kustomize "+dir+"\n"+string(edited), func() *product {
 		if g.Disk == nil {
 			return &product{failure: new(notCounted(manifest.Unrendered, "cannot be built here"))}
@@ -89,7 +86,7 @@ func (r *repository) componentsIn(dir string, components []string, ignoreMissing
 	return paths
 }
 
-// unbuilt returns the product of a directory whose kustomization cannot be built. Its parts are no roots all the same.
+// unbuilt returns the product of a directory whose kustomization cannot be built. Its parts count as deployed all the same.
 func (r *repository) unbuilt(dir string, err error) *product {
 	return &product{used: r.partsOf(r.kustomizationIn(dir), map[string]bool{}), failure: new(notCounted(manifest.Unrendered, "cannot be built: "+brief(err)))}
 }

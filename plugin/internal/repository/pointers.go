@@ -2,8 +2,6 @@ package repository
 
 import (
 	"bytes"
-	"cmp"
-	"context"
 	"io/fs"
 	"path/filepath"
 	"regexp"
@@ -69,7 +67,7 @@ func emptyFile() manifest.Outcome {
 func (g *rendering) absentSubmodules() (paths []string) {
 	read := sets.New(g.folders...)
 	for _, s := range g.sources {
-		if s.isScanned() {
+		if s.isScanned() && g.kustomizationIn(s.dir) == "" && !g.has(s.dir, chartFile) {
 			read.Insert(s.dir)
 		}
 	}
@@ -93,40 +91,4 @@ func (g *rendering) absentSubmodules() (paths []string) {
 		}
 	}
 	return paths
-}
-
-// link is a link to another part of the input. It counts where it stands, unless its target is rendered anyway. Production may
-// link to a DaemonSet of staging, for example.
-type link struct {
-	at     site
-	target string
-}
-
-// renderTarget renders a file or a directory, as far as nothing else has.
-func (g *rendering) renderTarget(ctx context.Context, at site, path string) {
-	definition := g.kustomizationIn(path)
-	if g.has(path, chartFile) {
-		definition = filepath.Join(path, chartFile)
-	}
-	switch entries, err := g.list(path); {
-	case g.used[cmp.Or(definition, path)] != "":
-	case definition != "":
-		g.renderRoot(ctx, g.rootOf(definition, at.source))
-	case err == nil:
-		for _, e := range entries {
-			if e.Type().IsRegular() || e.IsDir() && !exampleFolder.MatchString(e.Name()) && !untrackedFolder.MatchString(e.Name()) {
-				g.renderTarget(ctx, at, filepath.Join(path, e.Name()))
-			}
-		}
-	case manifest.IsManifest(path) && slices.ContainsFunc(g.documents(path), isObject):
-		g.addFile(at, path, "")
-	}
-}
-
-// targetOf returns what a link of the input points to, or "" for any other path.
-func (r *repository) targetOf(path string) string {
-	if f := r.scanned[path]; f != nil {
-		return f.target
-	}
-	return ""
 }

@@ -9,10 +9,12 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/pullpace/pace/internal/redact"
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/plugin/internal/manifest"
+	"github.com/pullpace/pace/plugin/view"
 )
 
 // Objects that deploy others may do so without end, as a chart does that renders an Application of itself with a longer name.
@@ -26,29 +28,25 @@ type object = unstructured.Unstructured
 // rendering is all that some roots deploy together.
 type rendering struct {
 	*repository
-	detail detail
-	fetch  bool
+	fetch bool
 
 	outputs    []*output
 	gaps       []gap
 	remarks    []manifest.Omission
-	used       map[string]string // by path, the name of what first included the file
-	redeployed map[string]bool   // the files that a deployer includes
+	used       map[string]string          // by path, the name of what first included the file
+	redeployed map[string]bool            // the files that a deployer includes
+	includers  map[string]sets.Set[*root] // by the file of a root, the other roots that include it
+	named      []*root                    // the files, standard input and the output of -k
 
 	deployed  objectIndex
 	given     []given
 	marks     map[manifest.Release][]string // the flags whose objects have the mark
 	deployers []*deployer
 	agenda    agenda
-	links     []link
 	folders   []string                    // that deployers deploy
 	volumes   map[string]*manifest.Volume // of the products, by cluster
 	valuesOf  map[*object]string          // the ConfigMaps that only give their values to a HelmRelease, with its name
 	seen      map[string]*deployer        // by identity and spec
-
-	clusterSets      []clusterSet
-	comparedClusters map[string]bool   // that their templates name
-	standsFor        map[string]string // the cluster, by the placeholder for its name or address
 }
 
 // given is an object that the user may have rendered from a deployer under another flag.
@@ -65,7 +63,7 @@ type site struct {
 	folder  string // that the deployer deploys, or ""
 	cluster string // empty: any cluster that is asked about
 	depth   int    // of deployers
-	root    *root  // from which it is reached, or nil
+	root    *root  // from which it is reached
 }
 
 // output is manifests for the Reader.
@@ -85,7 +83,6 @@ func (out *output) hasPods() bool {
 // product is what kustomize or Helm has made.
 type product struct {
 	text    []byte
-	objects []*object // of an outline, which has no text
 	used    []string
 	gaps    []gap
 	failure *manifest.Outcome // there is no text
@@ -103,13 +100,9 @@ type deployer struct {
 	*object
 	namespace string // its own, even if it names none
 	at        site   // of what it deploys
-	cluster   string
 	outcome   *manifest.Outcome
 	followed  bool
 	unapplied []string // its settings that may change pods, and that the rendering lacks
-
-	outputs    []*output // of its rendering
-	isComplete bool      // the outputs are all that it deploys
 }
 
 func isDeployer(u *object) bool {
@@ -120,24 +113,26 @@ func is(u *object, group, kind string) bool {
 	return u.GetKind() == kind && strings.HasPrefix(u.GetAPIVersion(), group+"/")
 }
 
-// render renders roots, and all that their objects deploy.
-func (r *repository) render(ctx context.Context, roots []*root, level detail) *rendering {
-	g := &rendering{
-		repository: r, detail: level, fetch: level == exact && r.Fetch, used: map[string]string{}, redeployed: map[string]bool{}, deployed: objectIndex{},
-		marks: map[manifest.Release][]string{}, seen: map[string]*deployer{}, valuesOf: map[*object]string{},
+func (r *repository) newRendering() *rendering {
+	return &rendering{
+		repository: r, fetch: r.Fetch, used: map[string]string{}, redeployed: map[string]bool{}, includers: map[string]sets.Set[*root]{},
+		deployed: objectIndex{}, marks: map[manifest.Release][]string{}, seen: map[string]*deployer{}, valuesOf: map[*object]string{},
 		volumes: map[string]*manifest.Volume{}, agenda: agenda{waiting: map[reference][]*deployer{}},
-		comparedClusters: map[string]bool{}, standsFor: map[string]string{},
+	}
+}
+
+// render renders roots, and all that their objects deploy.
+func (r *repository) render(ctx context.Context, roots []*root) *rendering {
+	g := r.newRendering()
+	g.named = view.Where(roots, func(x *root) bool { return x.named })
+	for _, x := range roots {
+		g.includers[x.file] = sets.New[*root]()
 	}
 	for _, x := range roots {
 		g.renderRoot(ctx, x)
 	}
 	g.followAll(ctx)
-	for _, l := range g.links {
-		g.renderTarget(ctx, l.at, l.target)
-	}
-	g.followAll(ctx)
-	g.generateForNamedClusters(ctx)
-	g.countCopies(ctx)
+	g.dismissDeployed()
 	for _, out := range g.outputs {
 		for _, u := range out.objects {
 			if name := g.valuesOf[u]; name != "" { // its images are those of the rendered chart
@@ -149,38 +144,30 @@ func (r *repository) render(ctx context.Context, roots []*root, level detail) *r
 }
 
 func (g *rendering) renderRoot(ctx context.Context, x *root) {
-	at := site{name: g.show(x.path), source: x.source, root: x}
+	at := site{name: g.show(x.dir()), source: x.source, root: x}
 	var made *product
 	switch {
 	case x.named:
 		out := x.asWritten()
 		out.at = at
-		out.objects = g.documents(x.files[0])
+		out.objects = g.documents(x.file)
 		g.addGiven(x.source, out.objects)
 		g.add(out)
 		return
 	case x.form == plainForm:
-		for _, path := range x.files {
-			if target := g.targetOf(path); target != "" {
-				g.links = append(g.links, link{at: at, target: target})
-				continue
-			}
-			g.addGiven(x.source, slices.DeleteFunc(slices.Clone(g.documents(path)), func(u *object) bool { return !startsPods(u) }))
-			g.addFile(at, path, "")
-		}
+		g.addGiven(x.source, view.Where(g.documents(x.file), startsPods))
+		g.addFile(at, x.file, "")
 		return
 	case x.form == kustomizationForm:
-		made = g.build(ctx, at, x.path, nil)
+		made = g.build(ctx, at, x.dir(), nil)
 	default:
 		made = g.renderChartRoot(ctx, at, x)
 	}
-	g.use(at, x.files...)
-	if failure := g.addProduct(at, made, manifest.Origin{Scope: at.name, Found: true}, x.files[0]); failure != nil {
-		name := g.show(x.files[0])
-		if x.values != "" {
-			name = g.show(x.values)
-		}
-		g.gaps = append(g.gaps, gap{source: at.name, name: name, outcome: *failure})
+	g.use(at, x.file)
+	if g.isRenderedElsewhere(x, made) {
+		g.use(at, made.used...)
+	} else if failure := g.addProduct(at, made, manifest.Origin{Scope: at.name, Found: true}, x.file); failure != nil {
+		g.gaps = append(g.gaps, gap{source: at.name, name: g.show(x.file), outcome: *failure})
 	}
 }
 
@@ -199,6 +186,9 @@ func (g *rendering) use(at site, paths ...string) {
 	for _, path := range paths {
 		g.used[path] = cmp.Or(g.used[path], at.name)
 		g.redeployed[path] = g.redeployed[path] || at.depth > 0
+		if includers := g.includers[path]; includers != nil && path != at.root.file {
+			includers.Insert(at.root)
+		}
 	}
 }
 
@@ -219,7 +209,7 @@ func (g *rendering) addFile(at site, path, namespace string) {
 		return
 	}
 	f := cmp.Or(g.scanned[path], &file{})
-	origin := manifest.Origin{Name: g.show(path), Found: !f.isValues || len(g.documents(path)) == 0, Namespace: namespace}
+	origin := manifest.Origin{Name: g.show(path), Found: true, Namespace: namespace}
 	// A mistake in the very directory that the user has named is the user's to correct.
 	if at.depth > 0 || filepath.Dir(path) != at.source.dir || f.around != (surroundings{}) {
 		origin.Lenient = true
@@ -246,7 +236,7 @@ func (g *rendering) addProduct(at site, made *product, origin manifest.Origin, f
 	origin.Name = at.name
 	origin.Lenient = true
 	origin.Rendered = true
-	g.add(&output{origin: origin, text: made.text, objects: slices.Concat(made.objects, g.documentsOf(made.text)), at: at, file: file})
+	g.add(&output{origin: origin, text: made.text, objects: g.documentsOf(made.text), at: at, file: file})
 	return nil
 }
 
@@ -297,9 +287,13 @@ func (g *rendering) queue(u *object, in *output) *manifest.Outcome {
 // follow renders what a deployer deploys.
 func (g *rendering) follow(ctx context.Context, d *deployer) manifest.Outcome {
 	if g.isGiven(d) {
-		g.useChartsOf(d)
+		g.useFilesOf(ctx, *d)
 		return noPull(manifest.AlreadyRendered)
 	}
+	return d.qualify(g.deploy(ctx, d))
+}
+
+func (g *rendering) deploy(ctx context.Context, d *deployer) manifest.Outcome {
 	var failure *manifest.Outcome
 	switch {
 	case d.at.depth > maxDepth || len(g.deployers) > maxDeployers:
@@ -313,31 +307,10 @@ func (g *rendering) follow(ctx context.Context, d *deployer) manifest.Outcome {
 	default:
 		return g.followApplicationSet(d)
 	}
-	d.cluster = d.at.cluster
 	if failure != nil {
 		return *failure
 	}
 	return manifest.Outcome{List: manifest.Counted, Reason: "is rendered, and its objects have their own entries"}
-}
-
-// clusters returns the names of the clusters that get pods, or something that is not counted.
-func (g *rendering) clusters() map[string]bool {
-	all := map[string]bool{}
-	for _, out := range g.outputs {
-		if out.at.cluster != "" && out.hasPods() {
-			all[out.at.cluster] = true
-		}
-	}
-	for _, d := range g.deployers {
-		if d.outcome.List == manifest.NotCounted {
-			all[d.cluster] = true
-		}
-	}
-	for _, missing := range g.gaps {
-		all[missing.cluster] = true
-	}
-	delete(all, "")
-	return all
 }
 
 // remote is the outcome of something that only Options.Fetch renders.

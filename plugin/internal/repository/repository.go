@@ -1,6 +1,6 @@
-// Package repository finds what the directories of a repository deploy, and renders it for a manifest.Reader. It builds
-// kustomizations, has Helm render charts, and follows the objects of Flux and Argo CD. Each file that it passes over gets an entry
-// in the Reader's account.
+// Package repository renders what the user names for a manifest.Reader. It builds kustomizations, has Helm render charts, and
+// follows the objects of Flux and Argo CD. It does not guess what else a repository deploys. Each file that it passes over gets an
+// entry in the Reader's account.
 //
 // It runs no plugin or script of a repository, writes to no repository, and uses the network only with
 // Options.Fetch. It counts no pods.
@@ -23,11 +23,9 @@ import (
 // Options say what to read.
 type Options struct {
 	Machine
-	Paths []string // files, directories, patterns, and "-" for standard input
-	Built []Built
-	// Choose has the paths and the clusters that the user has chosen among alternatives.
-	Choose []string
-	// Values are files for the charts that nothing else deploys.
+	Paths          []string // files, directories, patterns, and "-" for standard input
+	Kustomizations []Kustomization
+	// Values are files for the charts that Paths name.
 	Values []string
 	// Checkouts has the directories of repositories, by their URLs.
 	Checkouts map[string]string
@@ -35,14 +33,13 @@ type Options struct {
 	Fetch bool
 	// Progress is told the name of each kustomization and chart before it is rendered.
 	Progress func(name string)
-	// NewReader returns a Reader for an alternative.
-	NewReader func() *manifest.Reader
 }
 
-// Built is the output of a kustomization that the caller has built.
-type Built struct {
+// Kustomization is a directory that the user has named with -k.
+type Kustomization struct {
 	Folder string
-	Text   []byte
+	// Text is its output, or nil if the caller could not build it without Helm.
+	Text []byte
 }
 
 // Machine is the access to files and programs. Without Disk, TempDir or Helm, whatever needs them is not counted.
@@ -52,24 +49,6 @@ type Machine struct {
 	Disk     filesys.FileSystem
 	TempDir  func() (string, error)
 	Helm     func(ctx context.Context, stdin []byte, args ...string) ([]byte, error)
-}
-
-// Alternative is one of several things that the input can deploy.
-type Alternative struct {
-	// Choose has the values for Options.Choose that select it.
-	Choose []string
-	// Reader has been given the input with that choice. It is nil if there are more than maxCompared alternatives.
-	Reader *manifest.Reader
-}
-
-// maxCompared is how many alternatives are read although none is chosen. Each takes as long as the input with that choice.
-const maxCompared = 8
-
-// Choices are what the user has yet to choose.
-type Choices struct {
-	Alternatives []Alternative
-	// Main is the root that includes most files, if nothing is chosen. Choosing it leaves out what nothing seems to deploy.
-	Main string
 }
 
 // UsageError is an option that does not fit the input.
@@ -96,10 +75,7 @@ type repository struct {
 	volume    manifest.Volume // of texts
 	refusal   error           // set once a limit is exceeded
 
-	chosenPaths     []string        // of Options.Choose
-	tried           []string        // the values of Choose that the user has not given, while an alternative is read
-	deployingCharts map[string]bool // see chartMayDeploy
-	configuring     map[string]bool // the directories of generators and transformers that are being built
+	configuring map[string]bool // the directories of generators and transformers that are being built
 
 	products map[string]*product
 	pulled   map[remoteChart]pulledChart
@@ -108,82 +84,52 @@ type repository struct {
 }
 
 // Read gives a Reader all that the options name.
-func Read(ctx context.Context, reader *manifest.Reader, options Options) (Choices, error) {
+func Read(ctx context.Context, reader *manifest.Reader, options Options) error {
 	r := &repository{
 		Options: options, reader: reader, checkouts: map[string]*source{}, scanned: map[string]*file{}, assumed: map[string]string{},
 		texts: map[string][]byte{}, listings: map[string]listing{}, ignored: map[string]bool{},
 		parsed: map[string][]*unstructured.Unstructured{}, written: objectIndex{}, products: map[string]*product{}, pulled: map[remoteChart]pulledChart{},
-		deployingCharts: map[string]bool{}, configuring: map[string]bool{},
+		configuring: map[string]bool{},
 	}
 	defer r.removeScratch()
 	if err := r.readOptions(); err != nil {
-		return Choices{}, err
+		return err
 	}
-	roots := r.namedRoots()
-	if len(r.Choose)+len(r.Values) == 0 && !slices.ContainsFunc(r.sources, (*source).isScanned) && !slices.ContainsFunc(roots, (*root).mayDeploy) {
-		for _, plain := range roots { // large files are parsed only once
+	named := r.namedRoots()
+	if len(r.Values) == 0 && !slices.ContainsFunc(r.sources, (*source).isScanned) && !slices.ContainsFunc(named, (*root).mayDeploy) {
+		for _, plain := range named { // large files are parsed only once
 			r.hand(plain.asWritten())
 		}
-		return Choices{}, nil
+		return nil
 	}
-	roots = r.findRoots(ctx, roots)
-	if r.refusal != nil {
-		return Choices{}, r.refusal
+	found := r.readDirectories()
+	for _, x := range named {
+		r.written.add(r.documents(x.file))
+	}
+	g, roots := r.renderOnce(ctx, slices.Concat(named, found.own))
+	if err := cmp.Or(ctx.Err(), r.refusal); err != nil {
+		return err
+	}
+	plain := g.undeployed(found.plain)
+	if open := slices.DeleteFunc(g.undeployed(found.nested), r.isAccepted); len(open) > 0 {
+		r.refuse(open, slices.Concat(roots, plain, open))
+		return nil
 	}
 	if len(r.Values) > 0 && !slices.ContainsFunc(roots, func(x *root) bool { return x.form == chartForm }) {
-		return Choices{}, UsageError("--values is for a chart that nothing else deploys, and the input has none")
+		return UsageError("--values is for a chart that you name with -f, and that nothing else deploys")
 	}
-	choice, err := r.readChoice(ctx, roots)
-	if err != nil {
-		return Choices{}, err
+	if len(plain) > 0 {
+		g, _ = r.renderOnce(ctx, slices.Concat(roots, plain))
 	}
-	if unknown := slices.IndexFunc(r.Choose, func(name string) bool { return !choice.known[name] }); unknown >= 0 {
-		return Choices{}, UsageError(fmt.Sprintf("--choose %s names nothing that the input deploys; run the command without it to list the alternatives", r.Choose[unknown]))
-	}
-	choices := Choices{Alternatives: choice.alternatives}
-	if len(r.Choose) == 0 {
-		choices.Main = r.mainRoot(choice.selected)
-	}
-	if len(choices.Alternatives) <= maxCompared {
-		r.readAlternatives(ctx, roots, choices.Alternatives)
-	}
-	return choices, ctx.Err()
-}
-
-// readChoice gives the Reader what the roots deploy with the values of Choose.
-func (r *repository) readChoice(ctx context.Context, roots []*root) (*choice, error) {
-	choice := r.choose(roots)
-	all := r.render(ctx, choice.selected, exact)
-	choice.chooseCluster(r, all)
 	if err := cmp.Or(ctx.Err(), r.refusal); err != nil {
-		return nil, err
+		return err
 	}
-	r.report(all, choice)
-	if len(r.Choose) > len(r.tried) {
-		r.reader.LeaveOutUnreached()
-	}
-	return choice, nil
-}
-
-// readAlternatives reads the input once more for each alternative. One that exceeds a limit gets no Reader.
-func (r *repository) readAlternatives(ctx context.Context, roots []*root, alternatives []Alternative) {
-	given := r.Choose
-	for i, a := range alternatives {
-		r.tried = a.Choose
-		r.Choose = slices.Concat(given, a.Choose)
-		r.reader = r.NewReader()
-		if _, err := r.readChoice(ctx, roots); err != nil {
-			return
-		}
-		alternatives[i].Reader = r.reader
-	}
+	r.report(g)
+	return nil
 }
 
 // readOptions reads the files and directories that options other than Paths name.
 func (r *repository) readOptions() error {
-	for _, name := range r.Choose {
-		r.chosenPaths = append(r.chosenPaths, r.real(name))
-	}
 	for url, folder := range r.Checkouts {
 		if !r.isDir(folder) {
 			return UsageError(fmt.Sprintf("--checkout: %s is not a directory", folder))

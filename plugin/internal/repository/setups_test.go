@@ -18,7 +18,7 @@ import (
 const webWorkload = "{apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {template: {spec: {containers: [{name: a, image: 'acme/a:1'}]}}}}"
 
 // setupsAmong reads some files beside a workload, and describes their setups.
-func setupsAmong(t *testing.T, more map[string]string, choose ...string) (described string, result manifest.Result) {
+func setupsAmong(t *testing.T, more map[string]string) (described string, result manifest.Result) {
 	t.Helper()
 	dir, files := t.TempDir(), map[string]string{"apps/web.yaml": webWorkload}
 	maps.Copy(files, more)
@@ -40,10 +40,7 @@ func setupsAmong(t *testing.T, more map[string]string, choose ...string) (descri
 		Owned: func(manifest.OwnerKey) (int64, []string) { return 0, nil },
 	})
 	options := Options{Machine: machine, Paths: []string{dir}}
-	for _, name := range choose {
-		options.Choose = append(options.Choose, filepath.Join(dir, name))
-	}
-	if _, err := Read(t.Context(), reader, options); err != nil {
+	if err := Read(t.Context(), reader, options); err != nil {
 		t.Fatal(err)
 	}
 	if err := reader.Finish(options.Paths); err != nil {
@@ -103,13 +100,11 @@ func TestSetupsAreFoundInAnyFormat(t *testing.T) {
 		"an encrypted one":     {"a.yaml", pullSecret("dockerhub", "ENC[a]"), login},
 		"a SealedSecret":       {"a.yaml", object("bitnami.com/v1alpha1", "SealedSecret", "docker-hub", template), login},
 		"of any registry":      {"a.yaml", object("bitnami.com/v1alpha1", "SealedSecret", "regcred", template), ""},
-		"kubectl":              {"up.sh", "kubectl create secret docker-registry a \\\n --docker-username=a --docker-password=hunter2", login},
-		"for another registry": {"up.sh", "kubectl create secret docker-registry dockerhub --docker-server=ghcr.io --docker-username=a", ""},
+		"kubectl":              {"main.tf", "kubectl create secret docker-registry a \\\n --docker-username=a --docker-password=hunter2", login},
+		"for another registry": {"main.tf", "kubectl create secret docker-registry dockerhub --docker-server=ghcr.io --docker-username=a", ""},
 		"a policy":             {"a.yaml", object("kyverno.io/v1", "ClusterPolicy", "a", "spec: {rules: [{mutate: {patchStrategicMerge: {spec: {imagePullSecrets: [{name: dockerhub}]}}}}]}"), login},
 		"a comment":            {"config.toml", "# [plugins.cri.registry.mirrors.\"docker.io\"]\n#  endpoint = [\"https://cache.test\"]", ""},
 		"prose":                {"README", hubMirror, ""},
-		"an example":           {"examples/hosts.toml", hubMirror, ""},
-		"a test cluster":       {"up.sh", "minikube start --registry-mirror=https://cache.test", ""},
 		"builds":               {"a.yaml", object("v1", "ConfigMap", "dind", `data: {daemon.json: '{"registry-mirrors": ["https://cache.test"]}'}`), ""},
 		"a push":               {".github/workflows/ci.yaml", "jobs: {a: {steps: [{run: docker login docker.io}, {run: dockerd --registry-mirror=https://cache.test}]}}", ""},
 	} {
@@ -123,22 +118,5 @@ func TestSetupsAreFoundInAnyFormat(t *testing.T) {
 				t.Errorf("got %q, want %q", got, want)
 			}
 		})
-	}
-}
-
-func TestOnlyTheSetupsOfWhatIsChosenCount(t *testing.T) {
-	t.Parallel()
-	files := map[string]string{
-		"clusters/east/web.yaml": strings.ReplaceAll(webWorkload, "web", "east"), "clusters/east/nodes/hosts.toml": hubMirror,
-		"clusters/west/web.yaml":       strings.ReplaceAll(webWorkload, "web", "west"),
-		"clusters/west/secrets/a.yaml": "apiVersion: v1\nkind: Secret\nmetadata: {name: dockerhub}\ntype: kubernetes.io/dockerconfigjson",
-	}
-	for choice, want := range map[string]string{
-		"clusters/east": "mirror(docker.io) in clusters/east/nodes/hosts.toml",
-		"clusters/west": "login(docker.io) in clusters/west/secrets/a.yaml",
-	} {
-		if got, _ := setupsAmong(t, files, choice); got != want {
-			t.Errorf("--choose %s: got %q, want %q", choice, got, want)
-		}
 	}
 }

@@ -2,7 +2,6 @@ package repository
 
 import (
 	"encoding/json"
-	"errors"
 	"fmt"
 	"path"
 	"regexp"
@@ -18,7 +17,6 @@ type templating struct {
 	isGo bool
 	// partly leaves the texts as they are that need parameters of a later generator.
 	partly bool
-	trace  *trace // of how the texts test an unknown cluster
 }
 
 var (
@@ -80,7 +78,7 @@ func (t templating) fillValue(value any, p parameters) (filled any, err error) {
 	switch v := value.(type) {
 	case string:
 		text, err := t.fillText(v, p)
-		if err != nil && t.partly && !errors.Is(err, errUnknownCluster) {
+		if err != nil && t.partly {
 			return v, nil
 		}
 		return text, err
@@ -107,12 +105,9 @@ func (t templating) fillText(text string, p parameters) (string, error) {
 	case !strings.Contains(text, "{{"):
 		return text, nil
 	case !t.isGo:
-		return fillPlain(text, p)
+		return fillPlain(text, p), nil
 	case repeats.MatchString(text):
 		return "", fmt.Errorf("the loop in %.60q is not evaluated", placeholdersIn(text))
-	}
-	if err := t.traceCluster(text, p); err != nil {
-		return "", err
 	}
 	parsed, err := template.New("").Funcs(templateFunctions()).Parse(text)
 	var filled strings.Builder
@@ -131,21 +126,17 @@ func placeholdersIn(text string) string {
 }
 
 // fillPlain replaces placeholders such as {{path.basename}}. Argo CD leaves unknown ones as they are, which may be meant for a
-// chart. But it knows the labels of its clusters, which the files do not have.
-func fillPlain(text string, p parameters) (filled string, err error) {
+// chart.
+func fillPlain(text string, p parameters) string {
 	flat := map[string]string{}
 	flatten(p, "", flat)
-	filled = placeholder.ReplaceAllStringFunc(text, func(written string) string {
+	return placeholder.ReplaceAllStringFunc(text, func(written string) string {
 		name := strings.TrimSpace(written[2 : len(written)-2])
 		if value, known := flat[name]; known {
 			return value
 		}
-		if strings.HasPrefix(name, "metadata.") {
-			err = fmt.Errorf("the parameter %s %w", name, errUnknownCluster)
-		}
 		return written
 	})
-	return filled, err
 }
 
 func flatten(value any, name string, flat map[string]string) {

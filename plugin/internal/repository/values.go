@@ -141,8 +141,6 @@ const encryptedMark = "ENC["
 var (
 	// decidesPulls matches the names of a chart's values that are likely to change its pods or their images.
 	decidesPulls = regexp.MustCompile(`(?i)replica|count|enabled?$|image|repository|registry|^(kind|type|mode|instances)$`)
-	// switchesPods matches those of them that change which pods run, or how many.
-	switchesPods = regexp.MustCompile(`(?i)replica|count|enabled?$|^(kind|mode|instances)$`)
 	// onlyConfigures matches the names of credentials, addresses, annotations, arguments and environment variables.
 	onlyConfigures = regexp.MustCompile(`(?i:pass|secret|token|key|cert|user|mail|host|domain|ur[il]|addr|cidr|endpoint|timezone|datasource|args|command|(id|ips?|name|server|value)$)|[./]|^[A-Z\d_]+$`)
 	// standIn matches what another tool replaces: a value of SOPS, a variable, or a reference of argocd-vault-plugin or vals.
