@@ -70,6 +70,7 @@ func (d *deletions) addStandIn(h *heldDeletion) {
 
 func (d *deletions) tellGroup(r *heldRollout) {
 	r.group.Images = d.workloads.uses(r.workload, r.revision)
+	r.group.Together = r.endsTogether()
 	r.group.AtOnce = max(r.group.AtOnce, d.world.DaemonsAtOnce(r.workload.id))
 	d.nodeNews = append(d.nodeNews, engine.Event{Group: new(r.group)})
 }

@@ -46,6 +46,8 @@ func regressions() []fixed {
 		{name: "a pause outlasts the controller", history: "recreate replicas=2 stop=40s: release 60s revert 60s break 10s controller-stops 5s pause 6m resume", setup: small},
 		{name: "a paused return to an earlier revision is edited", history: "recreate: release 20s release 20s revert 20s outage revert 10s pause 5s release 5s recover 60s resume"},
 		{name: "a kept pod fails without the controller", history: "recreate: break 10s controller-stops 5s fail 5s push"},
+		{name: "waves of a Recreate release without pre-pulls", history: "statefulset-recreate replicas=6 pod-quota waves: release"},
+		{name: "waves of a rolling update without pre-pulls", history: "no-surge-half replicas=6 pod-quota waves: break 20s push", setup: small},
 		{name: "a drainer gives up and returns", history: "statefulset replicas=3: break 10s drain-in-tries 13m push"},
 		{name: "a drainer only taints", history: "statefulset replicas=3: break 10s drain-by-taint 13m push"},
 		{name: "a pod would return with the old template", history: "statefulset replicas=3 anti-affinity bare-strategy: break 10s drain-other 13m push"},

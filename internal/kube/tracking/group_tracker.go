@@ -298,6 +298,7 @@ func (t *groupTracker) currentGroup(g *trackedGroup) engine.Group {
 	next.OwnWaves = w.waves
 	if next.PullsFirst {
 		next.RollsOut = w.replacesPods()
+		next.Together = workload.HoldsEndTogether(w.object())
 	} else {
 		next.RollsOut = workload.KindOf(g.owner.Kind).HashLabel != "" && w.rollsOut(t.workloads.sets[g.set])
 	}

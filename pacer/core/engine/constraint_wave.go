@@ -50,7 +50,10 @@ func (t *turn) waveOf(c *candidate) wave {
 	}
 	released, ungated := t.cluster.unbound(g, t.now)
 	pulling := released + ungated + len(g.bound.pods)
-	if g.Pinned {
+	switch {
+	case g.Together: // a stand-in that got no pod stays until the last one is released, so it must not keep that one waiting
+		pulling = g.prePullPods()
+	case g.Pinned:
 		pulling = g.bound.count((*pod).nodeExists)
 	}
 	size := g.Waves.Size

@@ -320,6 +320,8 @@ type Group struct {
 	// PullsFirst says that the pinned pods stand for held deletions. Each pulls the images of a running pod's replacement, so
 	// it waits in the class of its workload.
 	PullsFirst bool `json:"pullsFirst,omitempty"`
+	// Together says that no replacement starts until all those deletions may pass.
+	Together bool `json:"together,omitempty"`
 	// AtOnce is how many nodes of such a group may pull at once, unless Waves has a size; 0: any number.
 	AtOnce int         `json:"atOnce,omitempty"`
 	Images []ImageUse  `json:"images"` // the distinct images of a pod, init containers first

@@ -140,14 +140,21 @@ func TestPrePullsThatWaitForAWaveLeaveQuotaToPullAhead(t *testing.T) {
 // Without the permission to create pods, a released stand-in stays booked until its pod is replaced.
 func TestHeldDeletionsThatGetNoPrePullDoNotFillTheWave(t *testing.T) {
 	t.Parallel()
-	m := followed(100, 100, 3, 9)
-	m.holdDeletions(Group{ID: "agent", Class: core.ClassRollout, AtOnce: 1}, 3)
-	for i := range 3 {
-		d := m.decide()
-		if releasedOf(d, "agent") != 1 {
-			t.Fatalf("decision %d released %+v, want the next node", i+1, d.Releases)
+	for name, g := range map[string]Group{
+		"a DaemonSet":                {AtOnce: 1},
+		"a Deployment with waves":    {Together: true, Waves: Waves{By: "Node", Size: 1}},
+		"a Deployment with a canary": {Together: true, RollsOut: true, OwnWaves: Waves{Canary: 1}},
+	} {
+		g.ID, g.Class = "agent", core.ClassRollout
+		m := followed(100, 100, 3, 9)
+		m.holdDeletions(g, 3)
+		for i := range 3 {
+			d := m.decide()
+			if releasedOf(d, "agent") != 1 {
+				t.Fatalf("%s: decision %d released %+v, want the next node", name, i+1, d.Releases)
+			}
+			m.observe(Event{Released: new(d.Releases[0].Booking(d.Releases[0].Pods[0], d.ID))})
 		}
-		m.observe(Event{Released: new(d.Releases[0].Booking(d.Releases[0].Pods[0], d.ID))})
 	}
 }
 
