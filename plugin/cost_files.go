@@ -6,17 +6,16 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/simulate/report"
-
 	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/registries"
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/cli"
 	"github.com/pullpace/pace/plugin/internal/importer"
 	"github.com/pullpace/pace/plugin/internal/manifest"
 	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/simulate/report"
 )
 
 // priceFiles prices what the files tell alone: the images, and the pulls if each pod starts on a node that lacks them.

@@ -9,9 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/pullpace/pace/internal/kube/workload"
-	"github.com/pullpace/pace/internal/refusal"
-
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -20,7 +17,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/pullpod"
+	"github.com/pullpace/pace/internal/refusal"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/feedback"

@@ -201,7 +201,9 @@ func (a *Audit) askNodes(ctx context.Context, nodes imagecheck.Nodes, uses []bud
 	for _, u := range uses {
 		known := a.ofNodes[u.use.Key]
 		// The registry has the image again, so the node need not wait for its back-off.
-		if direct := a.ofRegistries[budgetImage{budget: b.Name, image: u.use.Key.Image}]; known != nil && direct != nil && direct.fine && known.answer.Failure == feedback.NotFound && direct.answeredAt.After(known.askedAt) {
+		direct := a.ofRegistries[budgetImage{budget: b.Name, image: u.use.Key.Image}]
+		wasMissing := known != nil && known.answer.Failure == feedback.NotFound
+		if wasMissing && direct != nil && direct.fine && direct.answeredAt.After(known.askedAt) {
 			known.again = 0
 		}
 		if !u.byNodes || !known.isDue(now) || len(due) == podsPerLook {

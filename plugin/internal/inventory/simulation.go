@@ -7,13 +7,11 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/internal/kube/workload"
-
-	"k8s.io/apimachinery/pkg/api/meta"
-
 	"github.com/pullpace/pace/plugin/capture"
 	"github.com/pullpace/pace/plugin/cluster"
 )
