@@ -172,8 +172,8 @@ func TestAGainThatAServicePaysForIsNoHelp(t *testing.T) {
 	}
 	for want, paced := range map[string]func(*Policy){
 		"Pace helps": gateway(400, 5),
-		"Pace has mixed effects: gateway is ready":                   gateway(3752, 5),
-		"gateway, which is down for 36 minutes instead of 5 seconds": gateway(98, 2160),
+		"Pace benefits some pods and delays others: gateway is ready": gateway(3752, 5),
+		"gateway, which is down for 36 minutes instead of 5 seconds":  gateway(98, 2160),
 	} {
 		got := resultOf(ran("none", 36000, 1300, gateway(98, 5)), ran("pace", 3752, 0, paced)).Answer()
 		if got := strings.Join(got, " "); !strings.Contains(got, want) || want != "Pace helps" && strings.Contains(got, "Pace helps") {

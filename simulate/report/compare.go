@@ -217,7 +217,7 @@ func (c comparison) harmResult(name string) string {
 		return capitalized(name) + " makes this worse for " + outage + overall
 	}
 	if delay := c.worstDelay(); delay != "" {
-		return capitalized(name) + " has mixed effects: " + delay + overall
+		return capitalized(name) + " benefits some pods and delays others: " + delay + overall
 	}
 	return ""
 }
