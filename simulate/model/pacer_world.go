@@ -1,7 +1,9 @@
 package model
 
 import (
+	"iter"
 	"math"
+	"math/bits"
 	"slices"
 	"time"
 
@@ -60,6 +62,21 @@ func (w *parts) ZoneOfComing(id PoolID, others int) string {
 // Holds reports whether a node has a whole image.
 func (w *parts) Holds(node NodeID, image ImageID) bool {
 	return w.nodes[node].cache.has(w.images[image].number + cacheWhole)
+}
+
+// ImagesOn yields the images that a node has, in the order of their numbers.
+func (w *parts) ImagesOn(node NodeID) iter.Seq[ImageID] {
+	const wholeBits = math.MaxUint64 / (1<<cacheBits - 1) << cacheWhole
+	return func(yield func(ImageID) bool) {
+		for i, word := range w.nodes[node].cache {
+			for word &= wholeBits; word != 0; word &= word - 1 {
+				image := (64*i + bits.TrailingZeros64(word)) / int(cacheBits)
+				if image >= len(w.images) || !yield(ImageID(image)) { // the bits of layers follow
+					return
+				}
+			}
+		}
+	}
 }
 
 // ImageSize returns the size of an image in bytes.

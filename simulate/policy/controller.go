@@ -84,6 +84,7 @@ func newController(spec *scenario.Spec, p *scenario.Pace, index int) (*controlle
 	c.pods.stepReleasedAt = c.steps.releasedAt
 	probes := &imageProbes{feed: f, registries: c.registries, answers: map[model.ImageID]model.Reading{}}
 	c.deletions = &deletions{feed: f, probes: probes, registries: c.registries, nodes: c.nodes, workloads: c.workloads, pods: c.pods,
+		rollouts: map[model.WorkloadID]*heldRollout{}, work: rolloutQueue{awaitQuota: map[*heldRollout]struct{}{}},
 		byPod: map[model.PodID]*heldDeletion{}, byStandIn: map[core.PodID]*heldDeletion{}}
 	c.deletionAdmission = &deletionAdmission{feed: f, registries: c.registries, deletions: c.deletions,
 		probes: probes, failing: map[replicaSet]map[model.PodID]bool{}}
@@ -185,6 +186,7 @@ func (c *controller) Observe(e model.Event) {
 		c.prePulls.nodesChanged()
 		c.nodes.gone(e.Node)
 		c.errands.nodeGone(e.Node)
+		c.deletions.touchAll()
 		c.signal()
 	case model.NodeCordoned:
 		c.nodes.filled = append(c.nodes.filled, e.Node)
@@ -213,6 +215,9 @@ func (c *controller) Observe(e model.Event) {
 		c.failures.show(e.Pod, nil)
 		c.pods.observe(e)
 	case model.PodBound, model.PodUnschedulable, model.PodReady, model.PodTerminating:
+		if e.Kind == model.PodTerminating {
+			c.deletions.touchOwnerOf(e.Pod)
+		}
 		c.pods.observe(e)
 	case model.EvictionRefused:
 		c.notEvicted(e)

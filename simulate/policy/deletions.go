@@ -24,7 +24,8 @@ type deletions struct {
 	pods       *pods
 	probes     *imageProbes
 
-	rollouts []*heldRollout // sorted by workload
+	rollouts map[model.WorkloadID]*heldRollout
+	work     rolloutQueue
 	drains   []*heldRollout // the held evictions of each revision, the oldest first
 	byPod    map[model.PodID]*heldDeletion
 	// byStandIn has the holds and the pulls ahead that the engine knows.
@@ -53,6 +54,7 @@ type heldRollout struct {
 	recheckAt time.Time
 	proven    bool      // a node has had the images for one of its holds
 	probeAt   time.Time // when the registries are asked next. Zero: no hold wants a probe
+	isTouched bool      // see rolloutQueue
 
 	ahead pullsAhead
 	replacements
@@ -84,22 +86,15 @@ func (r *heldRollout) endsTogether() bool {
 	return r.workload.spec.Kind == scenario.Deployment && !r.drain
 }
 
-// all returns the rollouts, and then the drains.
-func (d *deletions) all() []*heldRollout {
-	if len(d.drains) == 0 {
-		return d.rollouts
-	}
-	return slices.Concat(d.rollouts, d.drains)
-}
-
-func (d *deletions) find(w *workload) (index int, found bool) {
-	return slices.BinarySearchFunc(d.rollouts, w.id, func(r *heldRollout, id model.WorkloadID) int { return int(r.workload.id - id) })
+// sortedRollouts returns the rollouts by workload.
+func (d *deletions) sortedRollouts() []*heldRollout {
+	return slices.SortedFunc(maps.Values(d.rollouts), byWorkload)
 }
 
 // rolloutOf returns the rollout to the current revision of a workload, or nil if none of its deletions was held.
 func (d *deletions) rolloutOf(w *workload) *heldRollout {
-	if i, found := d.find(w); found && d.rollouts[i].revision == d.world.Workload(w.id).Revision {
-		return d.rollouts[i]
+	if r := d.rollouts[w.id]; r != nil && r.revision == d.world.Workload(w.id).Revision {
+		return r
 	}
 	return nil
 }
@@ -153,12 +148,10 @@ func (d *deletions) beginRollout(w *workload) *heldRollout {
 	if w.GoesBack(w.revision(r.revision)) {
 		r.group.Lane = engine.LaneRollback
 	}
-	if i, found := d.find(w); found {
-		d.endAheadPulls(d.rollouts[i])
-		d.rollouts[i] = r
-	} else {
-		d.rollouts = slices.Insert(d.rollouts, i, r)
+	if earlier := d.rollouts[w.id]; earlier != nil {
+		d.endAheadPulls(earlier)
 	}
+	d.rollouts[w.id] = r
 	return r
 }
 
@@ -198,6 +191,7 @@ func (d *deletions) add(h *heldDeletion) {
 // prepare queues the pre-pull of a hold, unless its node needs none or pulls ahead.
 func (d *deletions) prepare(h *heldDeletion) {
 	r := h.rollout
+	d.touch(r)
 	if pull := r.aheadPullOn(h.node); pull != nil {
 		pull.followers = append(pull.followers, h)
 		return
@@ -243,6 +237,7 @@ func (d *deletions) unkept(id model.PodID) {
 		h.rollout.recheckAt = d.now() // the others may have waited for it
 	}
 	h.dropped = true
+	d.touch(h.rollout)
 	h.rollout.ahead.rule.Deleted(d.now())
 	h.rollout.ahead.isListed = false
 	if !h.hold.Reserves() {
@@ -270,6 +265,7 @@ func (d *deletions) blocksReplacement(h *heldDeletion) bool {
 
 // exited takes in that a pod has left its node, or that nothing waits for that.
 func (d *deletions) exited(id model.PodID) {
+	d.touchOwnerOf(id)
 	h := d.byPod[id]
 	if h == nil {
 		return
@@ -288,9 +284,11 @@ func (d *deletions) exited(id model.PodID) {
 
 // workloadChanged forgets a rollout that another has superseded. Its pods have lost their marks before.
 func (d *deletions) workloadChanged(w *workload) {
-	if i, found := d.find(w); found && d.rolloutOf(w) == nil {
-		d.endAheadPulls(d.rollouts[i])
-		d.rollouts = slices.Delete(d.rollouts, i, i+1)
+	r := d.rollouts[w.id]
+	d.touch(r)
+	if r != nil && d.rolloutOf(w) == nil {
+		d.endAheadPulls(r)
+		delete(d.rollouts, w.id)
 	}
 }
 
@@ -299,36 +297,20 @@ func (d *deletions) advance() {
 	for ; len(d.reserving) > 0 && d.now().Sub(d.reserving[0].goneAt) >= pullfirst.ReplacedWithin; d.reserving = d.reserving[1:] {
 		d.dropStandIn(d.reserving[0])
 	}
-	for _, r := range d.all() {
+	for _, r := range d.takeDue() {
 		d.advanceHolds(r)
 		d.queueStandIns(r)
 		if !r.drain {
 			d.pullAhead(r)
 		}
 		d.placeReplacements(r)
+		d.requeue(r)
 	}
 	d.drains = slices.DeleteFunc(d.drains, func(r *heldRollout) bool { return r.isIdle() })
 }
 
 func (r *heldRollout) isIdle() bool {
 	return r.predecessors+r.standIns+len(r.prepared)+len(r.unplaced) == 0
-}
-
-// nextTurn returns when a turn is due for held deletions.
-func (d *deletions) nextTurn() time.Duration {
-	next := never
-	if len(d.reserving) > 0 {
-		next = sinceStart(d.reserving[0].goneAt.Add(pullfirst.ReplacedWithin))
-	}
-	for _, r := range d.all() {
-		if r.held > 0 {
-			next = min(next, d.world.Now()+engine.TurnIdle)
-		}
-		if r.held > 0 && !r.recheckAt.IsZero() {
-			next = min(next, sinceStart(r.recheckAt))
-		}
-	}
-	return next
 }
 
 // meetAgain has a new controller read the marks. Meanwhile pods may have been deleted, and the failsafe may have released others.
@@ -346,9 +328,9 @@ func (d *deletions) meetAgain() {
 			d.exited(id)
 		}
 	}
-	for _, r := range d.rollouts {
+	for _, r := range d.sortedRollouts() {
 		d.endAheadPulls(r)
+		d.workloadChanged(r.workload)
 	}
-	d.rollouts = slices.DeleteFunc(d.rollouts, func(r *heldRollout) bool { return r.revision != d.world.Workload(r.workload.id).Revision })
 	d.tellAgain()
 }

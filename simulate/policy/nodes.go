@@ -183,11 +183,9 @@ func (n *nodes) status(id model.NodeID) engine.Event {
 	if node.Joined >= 0 {
 		out.Created = clock(node.Joined)
 	}
-	for image, name := range n.registries.images {
-		if n.world.Holds(id, model.ImageID(image)) {
-			out.Images = append(out.Images, name)
-			n.listed[image] = true
-		}
+	for image := range n.world.ImagesOn(id) {
+		out.Images = append(out.Images, n.registries.images[image])
+		n.listed[image] = true
 	}
 	return engine.Event{Node: out}
 }

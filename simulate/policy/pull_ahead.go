@@ -98,7 +98,16 @@ func (d *deletions) widenDaemonSet(r *heldRollout, atOnce int) {
 }
 
 func (d *deletions) placesAhead(r *heldRollout, atOnce int) int {
-	spare := pullfirst.SparePulls(r.group.Images, r.oldImages, d.accounts)
+	return r.placesWith(atOnce, pullfirst.SparePulls(r.group.Images, r.oldImages, d.accounts))
+}
+
+// quotaLimitsAhead reports whether a rollout has nodes to pull ahead, and would let them if there were quota to spare.
+func (d *deletions) quotaLimitsAhead(r *heldRollout) bool {
+	hasNodes := !r.ahead.isListed || len(r.ahead.next)+r.countQueued() > 0
+	return hasNodes && r.placesWith(d.world.StepSize(r.workload.id), engine.Unbounded) > 0
+}
+
+func (r *heldRollout) placesWith(atOnce, spare int) int {
 	return r.ahead.rule.Places(pullfirst.Load{AtOnce: atOnce, Wave: r.group.Waves.Size, Pulling: r.countPulling(), Spare: spare})
 }
 

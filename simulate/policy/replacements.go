@@ -28,6 +28,7 @@ func (d *deletions) adopt(id model.PodID) bool {
 	}
 	pod := d.world.Pod(id)
 	w := d.workloads.all[pod.Workload]
+	d.touchOwnerOf(id)
 	return d.rolloutOf(w).adopt(id) || d.findDrain(w, pod.Revision).adopt(id)
 }
 

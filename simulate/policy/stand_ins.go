@@ -34,6 +34,7 @@ func (d *deletions) lineOf(h *heldDeletion) *standInLine {
 
 func (d *deletions) queue(h *heldDeletion) {
 	h.hold.Facts.PrePull = pullfirst.InQueue
+	d.touch(h.rollout)
 	line := d.lineOf(h)
 	line.waiting = append(line.waiting, h)
 }
@@ -78,6 +79,7 @@ func (d *deletions) tellGroup(r *heldRollout) {
 // tellStandIn tells how far the pull for a deletion is, as the status of the pre-pull pod shows it.
 func (d *deletions) tellStandIn(h *heldDeletion) {
 	r := h.rollout
+	d.touch(r)
 	pod := engine.Pod{ID: h.standIn, Group: r.group.ID, Created: h.hold.Terms.Since, Node: d.nodes.names[h.node], Phase: engine.PodGated, HoldUntil: h.hold.Terms.Until}
 	if h.hold.Facts.PrePull != pullfirst.InQueue {
 		pod.Phase, pod.HoldUntil, pod.ReleasedAt = engine.PodBound, time.Time{}, h.releasedAt
@@ -121,6 +123,7 @@ func (d *deletions) dropStandIn(h *heldDeletion) {
 		d.lineOf(h).gated--
 	}
 	r := h.rollout
+	d.touch(r)
 	r.standIns--
 	if r.standIns == 0 {
 		d.nodeNews = append(d.nodeNews, engine.Event{GroupGone: r.group.ID})
@@ -136,6 +139,7 @@ func (d *deletions) ofStandIn(name core.PodID) *heldDeletion { return d.byStandI
 // release creates the pre-pull pod for a stand-in, and returns when that is done.
 func (d *deletions) release(h *heldDeletion, r engine.Release, decision string) time.Duration {
 	d.tell(engine.Event{Released: new(r.Booking(h.standIn, decision))})
+	d.touch(h.rollout)
 	d.lineOf(h).gated--
 	h.hold.Facts.PrePull = pullfirst.Running
 	h.releasedAt = d.now()
@@ -195,6 +199,7 @@ func (d *deletions) showFailure(h *heldDeletion, image model.ImageID, failure *e
 	if failure != nil {
 		h.failures = append(h.failures, *failure)
 	}
+	d.touch(h.rollout)
 	before := h.hold.Facts.PrePull
 	h.hold.Facts.PrePull = pullfirst.Running
 	for _, f := range h.failures {
@@ -220,7 +225,7 @@ func (d *deletions) started(h *heldDeletion, image model.ImageID) {
 
 // tellAgain tells a new engine of all stand-ins, and of the failures that pre-pull pods still show.
 func (d *deletions) tellAgain() {
-	for _, r := range d.all() {
+	for _, r := range append(d.sortedRollouts(), d.drains...) {
 		if r.standIns > 0 {
 			d.tellGroup(r)
 		}

@@ -158,7 +158,7 @@ func (c *controller) finish(d engine.Decision, released bool) {
 	c.signalled = false
 	c.debounce = d.Debounce()
 	c.offerHeadroom(d)
-	c.deletions.accounts = d.Accounts
+	c.deletions.setAccounts(d.Accounts)
 	c.admission.passes.Booked(clock(now).Add(-intake.BookedWithin))
 	c.deletionAdmission.quota.Booked(clock(now).Add(-intake.BookedWithin))
 	next := min(c.workloads.restoreBounds(), c.deletions.nextTurn())

@@ -2,7 +2,6 @@ package engine
 
 import (
 	"cmp"
-	"iter"
 	"slices"
 	"time"
 
@@ -43,7 +42,7 @@ func (t *nodeTable) announce(now time.Time, n *node, p *pod, image core.Image, a
 		}
 	}
 	n.announced = append(n.announced, announced)
-	t.announcing.Add(n.index)
+	n.touchPulls()
 	p.announced++
 	images := int32(n.announcedImages())
 	for i := range n.announced {
@@ -59,6 +58,7 @@ func (t *nodeTable) endAnnounced(now time.Time, n *node, p *pod, image core.Imag
 			continue
 		}
 		n.announced = slices.Delete(n.announced, i, i+1)
+		n.touchPulls()
 		p.announced--
 		if a := ended.account; a != nil && !n.pullsFrom(a) {
 			a.lowerLoad(now)
@@ -66,9 +66,6 @@ func (t *nodeTable) endAnnounced(now time.Time, n *node, p *pod, image core.Imag
 		if i == 0 && len(n.announced) > 0 {
 			n.announced[0].runsSince = stamp.Of(now)
 		}
-	}
-	if len(n.announced) == 0 {
-		t.announcing.Remove(n.index)
 	}
 }
 
@@ -116,40 +113,27 @@ func (n *node) announcedImages() (images int) {
 	return images
 }
 
-// activePulls yields the pulls of an account that may take a slot. One in back-off does only while its kubelet tries again.
-func (c *cluster) activePulls(a *account) iter.Seq[*pull] {
-	return func(yield func(*pull) bool) {
-		for _, p := range a.pulls[a.inBackOff:] {
-			if !yield(p) {
-				return
-			}
-		}
-		if a.inBackOff == 0 {
-			return
-		}
-		for n := range c.nodes.each(c.nodes.announcing) {
-			for _, p := range n.pulls {
-				if p.key.account == a && p.isInBackOff() && !yield(p) {
-					return
-				}
-			}
-		}
-	}
-}
-
 // takesSlot reports whether a pull counts as in flight. An announced one does for longest at most: its end may have been lost,
 // or the Event forged. The later images of a pod count while the kubelet pulls an earlier one.
 func (p *pull) takesSlot(now stamp.Time, longest time.Duration) bool {
+	return p.takesSlotUntil(now, longest) > now
+}
+
+// takesSlotUntil returns until when a pull takes a slot at least, unless an event comes. That is not after now if it takes none.
+func (p *pull) takesSlotUntil(now stamp.Time, longest time.Duration) stamp.Time {
 	if p.over || p.key.node.Coming {
-		return false
+		return now
 	}
 	for i := range p.key.node.announced {
 		announced := &p.key.node.announced[i]
-		if now.Sub(announced.since) < longest && (announced.image == p.key.image || slices.Contains(p.pods, announced.pod)) {
-			return true
+		if now.Sub(announced.since) < longest && (slices.Contains(p.pods, announced.pod) || announced.image == p.key.image) {
+			return announced.since.Add(longest)
 		}
 	}
-	return now.Sub(p.expectedAt) < expectedFor && !p.isInBackOff()
+	if p.failedOnce && p.hasFailed() { // in back-off
+		return now
+	}
+	return p.expectedAt.Add(expectedFor)
 }
 
 // isDelayed reports whether a pull has lost its slot without being announced, and may begin at any moment or run unseen.

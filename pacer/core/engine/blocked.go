@@ -43,17 +43,15 @@ func blockedEvictions(s *snapshot, rules evictionRules) (blocked []BlockedEvicti
 // usefulEvictions returns the pods that wait although their registry serves again, or although another node has their images.
 func usefulEvictions(s *snapshot) map[*pod]EvictionReason {
 	reasons := map[*pod]EvictionReason{}
-	for _, g := range s.cluster.sortedGroups() {
-		if g.failing == 0 {
-			continue
-		}
+	for _, g := range s.cluster.groupsThatAre(failing) {
 		for _, p := range g.bound.matching((*pod).onlyThrottled) {
 			if a := s.named(p.lastFailure().account); a != nil && !isBusy(a.account) && !a.ledger.Exhausted(s.now) && retryIsPaced(s, p) {
 				reasons[p] = EvictToRetryPull
 			}
 		}
 	}
-	for _, waiting := range stuckPods(s, func(*pod) bool { return true }) {
+	stalls := s.pullsStall()
+	for _, waiting := range stuckPods(s, s.mayBeStuck(stalls), stalls, func(*pod) bool { return true }) {
 		if startsElsewhere(s, waiting) {
 			reasons[waiting.pod] = EvictToCachedImage
 		}

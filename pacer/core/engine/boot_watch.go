@@ -17,7 +17,7 @@ func (c *cluster) bootTimeOf(pool core.PoolID) time.Duration {
 func (c *cluster) noteRequests(now time.Time) {
 	b := &c.boots
 	var coming map[core.PoolID]time.Time
-	for _, g := range c.sortedGroups() {
+	for _, g := range c.groupsThatAre(mayGrow) {
 		if !c.nodesComing(g) {
 			continue
 		}

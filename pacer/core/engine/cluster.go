@@ -33,6 +33,7 @@ type cluster struct {
 	nodes           nodeTable
 	pools           map[core.PoolID]*pool
 	groups          map[core.GroupID]*group
+	groupIndex      groupIndex
 	groupRefs       ref.Table[core.GroupID, group]
 	revisions       map[string]*revision // those with groups, and those that fail
 	workloads       map[string]*workload // those with such a revision
@@ -45,6 +46,7 @@ type cluster struct {
 	boots           bootTimes
 	lastOpenedAt    time.Time // when a node last had room for the first time
 	reviewBeliefsAt time.Time
+	stallSearch     stallSearch
 
 	markedReleases map[core.GroupID]markedRelease // of the last decision
 
@@ -77,14 +79,16 @@ func (c *cluster) reset() {
 	c.refusals = lost.Refusals{}
 	c.users = map[core.Image]*imageUsers{}
 	c.boots = bootTimes{took: c.boots.took}
+	c.groupIndex = groupIndex{}
 	c.groupList = nil
 	c.revisionList = nil
 	c.separations = nil
 	c.spareIndexes = map[podKind]*spareIndex{}
 	for _, a := range c.accountList {
 		a.pulls = nil
-		a.inBackOff = 0
 		a.pullingNodes = 0
+		a.slots = slotIndex{}
+		a.starvation = starvationIndex{}
 	}
 }
 
@@ -123,7 +127,9 @@ func (c *cluster) addGroup(spec Group) *group {
 		firstHoldEnd: stamp.None,
 		inbound:      map[*node]int{},
 		nameHash:     hash.Name(c.cfg.Seed, string(spec.ID)),
+		index:        &c.groupIndex,
 	}
+	c.groupIndex.note(g)
 	c.joinRevision(g)
 	c.noteSeparations(&Group{}, &g.Group)
 	c.groups[g.ID] = g
@@ -139,6 +145,8 @@ func (c *cluster) removeGroup(g *group) {
 	c.leaveRevision(g)
 	c.noteSeparations(&g.Group, &Group{})
 	delete(c.groups, g.ID)
+	c.groupIndex.remove(g)
+	g.touchPulls()
 	c.groupRefs.Set(g.ID, nil)
 	if i, found := slices.BinarySearchFunc(c.groupList, g, byGroupID); found {
 		c.groupList = slices.Delete(c.groupList, i, i+1)
@@ -505,14 +513,18 @@ func (c *cluster) nodesComing(g *group) bool {
 	return c.addsNodes(g) && (g.Room.Coming > 0 || c.pools[g.Pool].Growth.Requested > 0)
 }
 
-// uses returns the images of a group. It looks their names up again after an account came or went, an image came to its
-// first node or left its last, or a registry told something new about one.
+// uses returns the images of a group. It looks their names up again after an account came or went, or a registry told something new
+// about an image. It looks up their nodes after an image came to its first node or left its last.
 func (c *cluster) uses(g *group) []use {
-	version := c.accountChanges + c.nodes.imageChanges + c.images.changes
-	if g.uses == nil || g.usesVersion != version {
+	if version := c.accountChanges + c.images.changes; g.uses == nil || g.usesVersion != version {
 		g.uses = c.resolveUses(g.Images)
 		g.usesVersion = version
+	} else if g.nodesVersion != c.nodes.imageChanges {
+		for i := range g.uses {
+			g.uses[i].nodes = c.nodes.imageNodes[g.uses[i].image]
+		}
 	}
+	g.nodesVersion = c.nodes.imageChanges
 	return g.uses
 }
 

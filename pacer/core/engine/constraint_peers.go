@@ -78,7 +78,7 @@ func (t *turn) firstPullsOf(image core.Image) *firstPulls {
 			}
 		}
 	}
-	for _, g := range t.cluster.sortedGroups() {
+	for _, g := range t.cluster.groupsThatAre(withoutNodes) {
 		if len(g.unbound.pods) == 0 || g.use(image) == nil {
 			continue
 		}

@@ -250,6 +250,9 @@ func (e *Engine) commit(t *turn) {
 	e.cluster.noteRequests(t.now)
 	e.cluster.scaleUps = t.decision.ScaleUps
 	e.cluster.markedReleases = t.markedReleases
+	if !t.stallSearch.at.IsZero() {
+		e.cluster.stallSearch = t.stallSearch
+	}
 	for _, c := range t.candidates {
 		c.group.keepsPlaces = c.placesKept > 0
 		c.group.marked = c.nodesFor

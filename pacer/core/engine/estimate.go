@@ -28,7 +28,7 @@ func (e *estimate) update(c *cluster, now time.Time) {
 	e.accounts = append(e.accounts[:0], make([]accountEstimate, len(c.accountList))...)
 	e.pending.count(c, now)
 	p := c.pricesAt(now)
-	for _, g := range c.sortedGroups() {
+	for _, g := range c.groupsThatAre(withoutNodes) {
 		if len(g.unbound.pods) == 0 {
 			continue
 		}

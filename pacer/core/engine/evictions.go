@@ -77,7 +77,7 @@ const restrictedFor = 10 * time.Second
 func (x evictionPlanner) freeRestricted() {
 	t := x.turn
 	var stuck []*pod
-	for _, g := range t.cluster.sortedGroups() {
+	for _, g := range t.cluster.groupsThatAre(withoutNodes) {
 		for _, p := range g.unschedulable {
 			if p.restricted && stamp.Of(t.now).Sub(p.unschedulableSince) >= restrictedFor && x.obstacleTo(EvictUnschedulable, p) == "" {
 				stuck = append(stuck, p)
@@ -91,8 +91,8 @@ func (x evictionPlanner) freeRestricted() {
 // become Ready, even after a rollback (kubernetes/kubernetes#67250).
 func (x evictionPlanner) replaceSuperseded() {
 	var stuck []*pod
-	for _, g := range x.turn.cluster.sortedGroups() {
-		if g.Owner.Superseded && g.failing > 0 {
+	for _, g := range x.turn.cluster.groupsThatAre(failing) {
+		if g.Owner.Superseded {
 			stuck = append(stuck, g.bound.matching(func(p *pod) bool { return len(p.failures) > 0 && x.obstacleTo(EvictSuperseded, p) == "" })...)
 		}
 	}
@@ -110,23 +110,49 @@ func (x evictionPlanner) evictOldest(pods []*pod, reason EvictionReason) {
 // starts there without a pull, whatever the quota and the circuit breaker say.
 func (x evictionPlanner) moveToCachedImages() {
 	t := x.turn
-	if !slices.ContainsFunc(t.cluster.sortedGroups(), func(g *group) bool { return g.Owner.Replaces && len(g.bound.pods) > 0 }) {
+	stalls := t.searchesStalledPods()
+	groups := t.snapshot.mayBeStuck(stalls)
+	if !slices.ContainsFunc(groups, func(g *group) bool { return g.Owner.Replaces }) {
 		return // thousands of throttled Job pods need no look
 	}
 	mayEvict := func(p *pod) bool { return x.obstacleTo(EvictToCachedImage, p) == "" }
-	for _, rescue := range planRescues(t, stuckPods(&t.snapshot, mayEvict)) {
+	rescues := planRescues(t, stuckPods(&t.snapshot, groups, stalls, mayEvict))
+	for _, rescue := range rescues {
 		x.evict(rescue)
+	}
+	if stalls && len(rescues) == 0 {
+		t.stallSearch = stallSearch{at: t.now, next: t.now.Add(pauseAfterSearching(groups))}
 	}
 }
 
-// stuckPods returns the matching pods that would start sooner on a node with their images, those that have waited longest
-// first. Hundreds of pods may be throttled for hours, so it leaves out the groups for which no such node has capacity.
-func stuckPods(s *snapshot, match func(*pod) bool) []waitingPod {
-	stalls := slices.ContainsFunc(s.cluster.accountList, func(a *account) bool { return a.stalls(s.now) })
+// stallSearch is when the pods that wait for a slow registry were last searched in vain, and when they are next.
+type stallSearch struct{ at, next time.Time }
+
+// searchesStalledPods reports whether a registry does not keep up, and this turn looks at the pods that wait for it.
+func (t *turn) searchesStalledPods() bool {
+	last := t.cluster.stallSearch
+	return t.snapshot.pullsStall() && (t.now.Equal(last.at) || !t.now.Before(last.next))
+}
+
+// pauseAfterSearching grows with the pods that pull, because a search looks at each, and the end of each pull asks for a turn.
+//
+// Example: up to 500 pods are searched in every turn, and 10,000 every 19 s. They wait for many minutes anyway.
+func pauseAfterSearching(groups []*group) time.Duration {
+	const inEveryTurn, perPod = 500, 2 * time.Millisecond
+	pods := 0
+	for _, g := range groups {
+		pods += len(g.bound.pods)
+	}
+	return min(time.Duration(max(0, pods-inEveryTurn))*perPod, time.Minute)
+}
+
+// stuckPods returns the matching pods of some groups that would start sooner on a node with their images, those that have waited longest
+// first. stalls says that slow pulls count too. Hundreds of pods may be throttled for hours, so it leaves out the groups for which no such
+// node has capacity.
+func stuckPods(s *snapshot, groups []*group, stalls bool, match func(*pod) bool) []waitingPod {
 	var stuck []waitingPod
-	for _, g := range s.cluster.sortedGroups() {
-		mayBeStuck := g.failing > 0 || (stalls && len(g.bound.pods) > 0)
-		if !mayBeStuck || !s.cluster.canPlace(g) || g.Follow.Unsure || !s.hasCachedPlace(g) {
+	for _, g := range groups {
+		if !s.cluster.canPlace(g) || g.Follow.Unsure || !s.hasCachedPlace(g) {
 			continue
 		}
 		isLost := s.cluster.waitForLostImage(s.now, g) > 0
@@ -144,6 +170,18 @@ func stuckPods(s *snapshot, match func(*pod) bool) []waitingPod {
 		return cmp.Or(cmp.Compare(a.since, b.since), cmp.Compare(a.pod.id, b.pod.id))
 	})
 	return stuck
+}
+
+// mayBeStuck returns the groups whose pods may wait for a registry. stalls says that slow pulls count too.
+func (s *snapshot) mayBeStuck(stalls bool) []*group {
+	if stalls {
+		return s.cluster.groupsThatAre(pulling)
+	}
+	return s.cluster.groupsThatAre(failing)
+}
+
+func (s *snapshot) pullsStall() bool {
+	return slices.ContainsFunc(s.cluster.accountList, func(a *account) bool { return a.stalls(s.now) })
 }
 
 // waitsForRegistry returns the pull that a pod waits for, if the registry is all that keeps the pod from starting.
@@ -260,8 +298,8 @@ func (x evictionPlanner) retryPulls() {
 		return
 	}
 	var throttled []evictions.ThrottledPod
-	for _, g := range t.cluster.sortedGroups() {
-		if g.failing == 0 || !g.failsOnAny(free) { // a registry without a limit has free units in every turn
+	for _, g := range t.cluster.groupsThatAre(failing) {
+		if !g.failsOnAny(free) { // a registry without a limit has free units in every turn
 			continue
 		}
 		for _, p := range g.bound.pods {

@@ -91,6 +91,7 @@ func (g *group) add(s *podSet, p *pod) {
 	}
 	s.pods = append(s.pods, p)
 	g.count(p, 1)
+	g.index.note(g)
 }
 
 // remove takes a pod out of its set. Call it before the pod changes: the counters go by what it was. g may be nil.
@@ -335,7 +336,13 @@ func (r *revision) noteSize(image core.Image, bytes int64) {
 	if r.sizes == nil {
 		r.sizes = map[core.Image]int64{}
 	}
+	if r.sizes[image] == bytes {
+		return
+	}
 	r.sizes[image] = bytes
+	for _, g := range r.groups {
+		g.touchPulls()
+	}
 }
 
 // lacksPod reports whether a group belongs to a service of which no pod has its images, or is about to get them.

@@ -126,48 +126,6 @@ func (c *cluster) findStall(now time.Time, a *account) (stall learner.Stall, fou
 	return stall, found, lookAt
 }
 
-// starvedTransfers returns the running pulls of an account that are starved, and when the next of the others will be, or zero. The list
-// is valid until the next call.
-func (c *cluster) starvedTransfers(now time.Time, a *account) (starved []learner.Transfer, nextAt time.Time) {
-	starved = c.transfers[:0]
-	at := stamp.Of(now)
-	soonest := time.Duration(0)
-	for _, running := range a.pulls[a.inBackOff:] {
-		t, runs := transferOf(at, running)
-		if !runs {
-			continue
-		}
-		if left := a.learner.StarvesAfter(t) - t.Took; left <= 0 {
-			starved = append(starved, t)
-		} else if soonest == 0 || left < soonest {
-			soonest = left
-		}
-	}
-	c.transfers = starved
-	if soonest > 0 {
-		nextAt = now.Add(max(soonest, TurnIdle))
-	}
-	return starved, nextAt
-}
-
-// transferOf describes a pull if it is the first on its node, and the size of its image is known.
-func transferOf(now stamp.Time, p *pull) (learner.Transfer, bool) {
-	n := p.key.node
-	if len(n.announced) == 0 || n.announced[0].image != p.key.image || p.failedOnce || !p.tellsOfRegistry(n.announced[0].pod) {
-		return learner.Transfer{}, false
-	}
-	first := &n.announced[0]
-	g := first.pod.group.Get()
-	t := learner.Transfer{
-		Node: n.ID, Namespace: g.Namespace, Image: first.image, Bytes: first.bytes,
-		Took: now.Sub(first.runsSince), OnNode: int(first.onNode), Load: p.key.account.pullingNodes,
-	}
-	if t.Bytes == 0 {
-		t.Bytes = g.revision.sizes[first.image]
-	}
-	return t, t.Bytes > 0 && t.Took < longestStall
-}
-
 // stalls reports whether pulls of an account have stalled just now.
 func (a *account) stalls(now time.Time) bool {
 	limit := a.learnedLimit(now)

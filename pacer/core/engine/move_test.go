@@ -114,7 +114,7 @@ func TestRefusedPodsAreNotListedWhileNoNodeHasAPlace(t *testing.T) {
 		m.advance(time.Second)
 		m.engine.Ask(m.now)
 		listed := false
-		stuckPods(m.engine.snapshotAt(m.now), func(*pod) bool {
+		stuckPods(m.engine.snapshotAt(m.now), m.engine.cluster.groupsThatAre(failing), false, func(*pod) bool {
 			listed = true
 			return true
 		})

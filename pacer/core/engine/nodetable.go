@@ -40,7 +40,6 @@ type nodeTable struct {
 	newestMade time.Time // when the newest node was made
 	lastGone   time.Time // when the last node left
 
-	announcing  bitset.Set // nodes with an announced pull
 	asksByGet   bitset.Set // nodes whose runtime asks with GET for images that it has
 	egressSets  map[string]*bitset.Set
 	zoneNumbers map[string]int

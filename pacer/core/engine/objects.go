@@ -34,12 +34,14 @@ type account struct {
 	// headDueUntil is until when a replacement may send a HEAD for an image that was pulled first; see keepsLastUnit.
 	headDueUntil time.Time
 
-	pulls        []*pull    // those in back-off first, and in no other order
-	inBackOff    int        // how many of them are in back-off
+	pulls        []*pull    // in no order
 	lastPulled   []Pulled   // the oldest first
 	pullingNodes int        // on how many nodes a kubelet has announced a pull from it
 	endedPulls   int        // how many of its pulls have succeeded so far
 	peaks        []loadPeak // see peakLoadSince
+
+	slots      slotIndex       // cache
+	starvation starvationIndex // cache
 
 	history supply.History
 	learner learner.Learner // measures the limit, if the registry states none
@@ -186,10 +188,14 @@ type group struct {
 	revision     *revision
 	nameHash     uint64 // decides between equal nodes, so that not all workloads choose the same
 
-	podCounts   podCounts  // cache
-	nodeQueue   *nodeQueue // cache; see queuedNodes
-	uses        []use      // cache of Images, as of usesVersion
-	usesVersion int
+	index   *groupIndex
+	indexed [groupFilters]bool // the indexes that list it
+
+	podCounts    podCounts  // cache
+	nodeQueue    *nodeQueue // cache; see queuedNodes
+	uses         []use      // cache of Images, as of usesVersion
+	usesVersion  int
+	nodesVersion int // as of which uses has the nodes of its images
 }
 
 // podSet is a set of pods of a group. A pod knows its place in it, so that adding and removing cost the same in a set

@@ -37,6 +37,7 @@ func (o *observer) observeAccount(now time.Time, a Account) {
 		o.breakers.resume(now, known)
 	}
 	if limit, _ := known.learner.Limit(now); a.Resumed.After(known.Resumed) && a.Resumed.After(limit.Since) {
+		known.touchAllPulls(&known.starvation.due)
 		known.learner.Forget() // not for an older order, which a new leader sees again
 		known.history = supply.History{}
 	}
@@ -68,6 +69,7 @@ func (o *observer) observeNode(now time.Time, n Node) {
 	if !isNewToZone && (before.Egress != n.Egress || before.Coming != n.Coming) {
 		o.cluster.forgetNodeQueues()
 	}
+	before.touchPulls()
 	o.cluster.nodes.observe(now, n, o.cluster.replacing)
 	if isNewToZone {
 		o.cluster.forgetNodeIndexes()
@@ -109,7 +111,11 @@ func (o *observer) observeGroup(now time.Time, g Group) {
 		o.cluster.leaveRevision(known)
 	}
 	o.cluster.noteSeparations(&known.Group, &g)
+	if moved || known.Namespace != g.Namespace || known.Login != g.Login || known.Class != g.Class || known.Pinned != g.Pinned || known.PullsFirst != g.PullsFirst {
+		known.touchPulls()
+	}
 	known.Group = g
+	o.cluster.groupIndex.note(known)
 	known.uses = nil
 	if moved {
 		o.cluster.joinRevision(known)
@@ -159,6 +165,7 @@ func (o *observer) observePod(now time.Time, seen *Pod) {
 			o.breakers.forgetFailures(p, "")
 		}
 	}
+	p.node.Get().touchPulls()
 	p.group = c.groupRefs.Change(p.group, seen.Group)
 	p.node = c.nodes.refs.Change(p.node, seen.Node)
 	p.observe(now, seen)
@@ -240,6 +247,7 @@ func (o *observer) trackPulls(now time.Time, g *group, p *pod) {
 		o.strays[p.id] = true
 		return
 	}
+	n.touchPulls()
 	if len(p.pulls) > 0 && p.pulls[0].key.node != n {
 		o.pulls.leave(now, p, (*node).abandoned)
 	}

@@ -37,7 +37,7 @@ func (p *pendingPods) count(c *cluster, now time.Time) {
 	p.bundles = map[*Growth][]charge{}
 	p.shared = map[sharedPlaces]int{}
 	nodes := 0.0
-	for _, g := range c.sortedGroups() {
+	for _, g := range c.groupsThatAre(withoutNodes) {
 		released, ungated := c.unbound(g, now)
 		if released+ungated > 0 {
 			p.groups = append(p.groups, groupPods{g, released + ungated})

@@ -54,7 +54,7 @@ func (t *turn) planPlacement() {
 	for _, c := range following {
 		c.unpacked = t.plansNoPacking(c)
 	}
-	for _, g := range t.cluster.sortedGroups() {
+	for _, g := range t.cluster.groupsThatAre(withoutNodes) {
 		if len(g.unschedulable) > 0 {
 			t.neededNodes.AddAll(t.cluster.poolNodes(g.Pool))
 		}

@@ -133,6 +133,7 @@ func (p *pod) countFailuresIn(g *group, delta int) {
 		return
 	}
 	g.failing += delta
+	g.index.note(g)
 	if g.failuresOn == nil {
 		g.failuresOn = map[core.AccountID]int{}
 	}
@@ -145,14 +146,14 @@ func (p *pod) countFailuresIn(g *group, delta int) {
 	}
 }
 
-// reviewFailures updates hasFailed and isInBackOff. Call it after the pods of the pull, or their failures, have changed.
+// reviewFailures updates hasFailed. Call it after the pods of the pull, or their failures, have changed.
 func (p *pull) reviewFailures() {
 	if slices.ContainsFunc(p.pods, func(waiting *pod) bool { return waiting.failureOf(p.key.image) != nil }) {
 		p.nodes.failed.Add(p.key.node.index)
 	} else {
 		p.nodes.failed.Remove(p.key.node.index)
 	}
-	p.setBackOff(p.failedOnce && p.hasFailed())
+	p.key.account.touch(p.key.node.index)
 }
 
 // waitsInBackOff reports whether the last attempt to pull one of the pod's images failed because the registry throttled it or

@@ -61,7 +61,7 @@ func (s *snapshot) placesOfVictims(g *group, victims map[*node]Spare) (places in
 	for n, freed := range victims {
 		places += s.withinRules(g, n, g.revision.podsOn(n), s.spareOn(n).Plus(freed, 1).Takes(g.Size))
 	}
-	for _, other := range s.cluster.sortedGroups() {
+	for _, other := range s.cluster.groupsThatAre(withoutNodes) {
 		if other.Pool == g.Pool && other.Priority >= g.Priority {
 			places -= len(other.unbound.pods) - other.inboundPods()
 		}
@@ -91,7 +91,7 @@ func (s *snapshot) mustPreempt(g *group) bool {
 
 // endPreemptions frees the places of pods whose victims have not gone in time.
 func (c *cluster) endPreemptions(now time.Time) {
-	for _, g := range c.sortedGroups() {
+	for _, g := range c.groupsThatAre(withoutNodes) {
 		if len(g.inbound) == 0 {
 			continue
 		}

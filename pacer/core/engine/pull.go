@@ -19,6 +19,7 @@ func (p *pull) link() {
 	p.nodes.all.Add(p.key.node.index)
 	p.index = int32(len(a.pulls))
 	a.pulls = append(a.pulls, p)
+	a.touch(p.key.node.index)
 }
 
 // unlink takes a pull from its node, its account and its pods.
@@ -31,37 +32,12 @@ func (p *pull) unlink() {
 		waiting.pulls = slices.DeleteFunc(waiting.pulls, isThis)
 	}
 	a := p.key.account
-	p.setBackOff(false)
+	a.touch(p.key.node.index)
 	last := len(a.pulls) - 1
-	p.moveTo(last)
+	a.pulls[last].index = p.index
+	a.pulls[p.index] = a.pulls[last]
 	a.pulls[last] = nil
 	a.pulls = a.pulls[:last]
-}
-
-// setBackOff moves a pull to its part of the account's list. Thousands may be in back-off for hours, and a turn counts only the others.
-func (p *pull) setBackOff(backsOff bool) {
-	switch a := p.key.account; {
-	case backsOff == p.isInBackOff():
-	case backsOff:
-		p.moveTo(a.inBackOff)
-		a.inBackOff++
-	default:
-		a.inBackOff--
-		p.moveTo(a.inBackOff)
-	}
-}
-
-// isInBackOff reports whether the registry has failed the last attempt of a pod that waits for the pull.
-func (p *pull) isInBackOff() bool { return int(p.index) < p.key.account.inBackOff }
-
-// moveTo swaps a pull with another in the account's list.
-func (p *pull) moveTo(index int) {
-	pulls := p.key.account.pulls
-	other := pulls[index]
-	other.index = p.index
-	pulls[other.index] = other
-	p.index = int32(index)
-	pulls[index] = p
 }
 
 // hasFailed reports whether the last attempt of a pod that waits for the pull has failed.

@@ -299,6 +299,7 @@ func (t *pullTracker) observeSeen(now time.Time, seen PullSeen) {
 		return
 	}
 	n := p.node.Get()
+	n.touchPulls()
 	var running *pull
 	var payer *account
 	for _, expected := range p.pulls {

@@ -13,7 +13,7 @@ import (
 // decision has counted yet.
 func (t *turn) findUnguarded() map[core.PoolID][]UnguardedPods {
 	var passed map[core.PoolID][]UnguardedPods
-	for _, g := range t.cluster.sortedGroups() {
+	for _, g := range t.cluster.groupsThatAre(withoutNodes) {
 		if len(g.unschedulable) == 0 {
 			continue
 		}

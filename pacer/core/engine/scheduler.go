@@ -100,9 +100,11 @@ func (s *scheduler) queue(ahead map[core.AccountID]core.Units) {
 			a.demand.Rollback += rollbacks[i]
 		}
 	}
-	var waiting []*group
-	for _, g := range t.cluster.sortedGroups() {
+	for _, g := range t.cluster.groupsThatAre(failing) {
 		t.decision.FailingPods += g.failing
+	}
+	var waiting []*group
+	for _, g := range t.cluster.groupsThatAre(withoutNodes) {
 		if len(g.held.pods) > 0 {
 			waiting = append(waiting, g)
 		}

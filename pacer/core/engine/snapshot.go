@@ -278,16 +278,15 @@ func (s *snapshot) free(a *accountState, class core.Class) core.Units {
 // pullsInFlight counts the pulls of an account that run or are about to begin.
 func (s *snapshot) pullsInFlight(a *accountState) int {
 	if a.pullsRunning < 0 {
-		a.pullsRunning = 0
-		countsFor := longestStall
+		rule := slotRule{countsFor: longestStall}
 		if a.learned != nil && a.learned.Strain != feedback.StrainSlow {
-			countsFor = a.account.learner.CountsFor()
+			rule.countsFor = a.account.learner.CountsFor()
 		}
-		for running := range s.cluster.activePulls(a.account) {
-			if running.takesSlot(s.prices.now, countsFor) && (a.learned == nil || a.account.MaxInFlight > 0 || limitApplies(a.learned, running.pods[0].group.Get())) {
-				a.pullsRunning++
-			}
+		if a.learned != nil && a.learned.OnlyFor != "" && a.account.MaxInFlight == 0 {
+			rule.onlyFor = a.learned.OnlyFor
+			rule.strain = a.learned.Strain
 		}
+		a.pullsRunning = s.cluster.countSlots(s.prices.now, a.account, rule)
 	}
 	return a.pullsRunning + a.pullsToStart
 }

@@ -36,6 +36,7 @@ type targets struct {
 	group    *group
 	plan     placement.Plan
 	withRoom *spareIndex
+	warm     warmNodes
 	// cold are the roomiest nodes that would have to pull, as far as they were needed. listed has these, the warm nodes, and
 	// those that must not begin a pull.
 	cold      []placement.Node
@@ -76,23 +77,14 @@ func (x *targets) find(s *snapshot, g *group, pods int, throttled bitset.Set) {
 	failing.AddAll(throttled)
 	foreign := c.foreignCopies(g)
 	failing.AddAll(foreign)
-	for n := range c.nodes.eachOf(x.listed, x.withRoom.all, failing) {
-		// Only a nomination brings a pod to a discouraged node: the scheduler weighs the taint higher than a preference.
-		if s.usable(n) && s.takes(n, g.Size) > 0 && (g.Follow.Nominate || !discouraged.Has(n.index)) {
-			x.addWarm(n, discouraged.Has(n.index) || (avoidsLeaving && s.leaves(n)))
-		}
-	}
+	x.warm = newWarmNodes(x.listed.And(x.withRoom.all).Without(failing), x.plan.Placed)
+	x.warm.discouraged = discouraged
+	x.warm.avoidsLeaving = avoidsLeaving
+	x.listWarm()
 	x.listed.AddAll(throttled)
 	x.listed.AddAll(discouraged)
 	x.listed.AddAll(foreign)
-	for n := range c.nodes.roomiest(x.withRoom, x.listed) {
-		if len(x.plan.ColdRoom) == pods {
-			break
-		}
-		if room := s.roomOn(g, n, 0); room > 0 {
-			x.plan.ColdRoom = append(x.plan.ColdRoom, room)
-		}
-	}
+	x.findColdRoom(pods)
 	if g.Follow.EachZone {
 		var zones bitset.Set
 		for n := range c.nodes.each(x.withRoom.all) {
@@ -135,6 +127,7 @@ func (x *targets) fewestBound() int {
 // addVictims adds the nodes on which the pods have room once the scheduler has preempted others. victims is what those request.
 func (x *targets) addVictims(victims map[*node]Spare) {
 	s := x.snapshot
+	x.listAllWarm()
 	x.victims = victims
 	warm := s.cluster.nodesHavingImages(nil, x.group, s.cluster.uses(x.group), true)
 	failing := s.cluster.nodesFailingToPull(x.group)
@@ -255,7 +248,12 @@ func (x *targets) addCold(n *node) {
 
 // chooseWarm returns a node where the next pod causes no new pull, or nil.
 func (x *targets) chooseWarm(filters ...placement.Filter) *placement.Node {
-	return x.choose(x.plan.Warm, append(filters, x.mayShare)...)
+	filters = append(filters, x.mayShare)
+	for {
+		if best := x.choose(x.plan.Warm, filters...); best != nil || !x.listWarm() {
+			return best
+		}
+	}
 }
 
 // mayShare passes the nodes that get another pod without exceeding [placement.Packing.MostPerNode]. Beyond that, it passes only the
@@ -348,6 +346,7 @@ func (x *targets) preferredNodes() []core.NodeID {
 func (x *targets) findForSuccessor(s *snapshot, g *group, m *moves) {
 	throttled, _ := s.throttledNodes(g)
 	x.find(s, g, 1, throttled)
+	x.listAllWarm()
 	for i := range x.plan.Warm {
 		n := &x.plan.Warm[i]
 		coming := m.comingTo(s.now, g.revision, x.node(n))

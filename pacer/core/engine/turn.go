@@ -34,6 +34,7 @@ type turn struct {
 
 	evictedFrom []string // the workload of each eviction in the decision
 	rules       evictionRules
+	stallSearch stallSearch
 
 	growing    map[core.PoolID]*growingPool // the pools in a scale-up
 	justOpened bitset.Set                   // new nodes whose room pods will get in a moment; see settlesWithin

@@ -86,6 +86,8 @@ type claimSet struct {
 	sums      sums
 	// shown is how many of the units of the claims a probe result shows already, if nobody else uses the account.
 	shown core.Units
+	// hasExplained says that a claim has ever explained a fall. None does on a registry without a limit, where thousands may be open.
+	hasExplained bool
 }
 
 func newClaimSet() claimSet {
@@ -95,6 +97,7 @@ func newClaimSet() claimSet {
 // fork returns an independent set with copies of the closed claims.
 func (s *claimSet) fork() claimSet {
 	forked := newClaimSet()
+	forked.hasExplained = s.hasExplained
 	for c := range s.closed() {
 		copied := new(*c)
 		forked.byID[c.id] = copied
@@ -165,6 +168,7 @@ func (s *claimSet) explain(fall core.Units) core.Units {
 	for _, c := range s.oldest(fall, func(c *claim) bool { return c.unexplained > 0 }) {
 		explained := min(fall, c.unexplained)
 		c.unexplained -= explained
+		s.hasExplained = true
 		fall -= explained
 	}
 	return fall
@@ -177,8 +181,8 @@ func (s *claimSet) explain(fall core.Units) core.Units {
 // old. Without this correction, other pulls would use it up as an explanation, and when it finally succeeded its own
 // unit would be attributed to other users.
 func (s *claimSet) restoreExplanations(units core.Units) core.Units {
-	if units <= 0 {
-		return 0
+	if units <= 0 || !s.hasExplained {
+		return max(units, 0)
 	}
 	for _, c := range s.oldest(units, func(c *claim) bool { return c.unexplained < c.Units }) {
 		restored := min(units, c.Units-c.unexplained)

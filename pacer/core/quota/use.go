@@ -69,28 +69,31 @@ func (w byWorkload) add(end, edge time.Time, workload string, units core.Units) 
 	w[workload] = spent
 }
 
-// forgetSome forgets workloads that spent nothing after edge. If all did, the one that spent least loses its name.
+// forgetSome forgets workloads that spent nothing after edge. If all did, the quarter that spent least lose their names: making room for
+// only one would look at all for each pull of a large release.
 func (w byWorkload) forgetSome(edge time.Time) {
-	var least workloadUse
+	var named []workloadUse
 	for workload, all := range w {
 		spent := all.after(edge)
 		if len(spent) == 0 {
 			delete(w, workload)
 			continue
 		}
-		if len(spent) < len(all) {
-			w[workload] = spent
-		}
-		use := workloadUse{workload, spent.sum(), spent}
-		if workload != "" && (least.workload == "" || largerFirst(use, least) > 0) {
-			least = use
+		w[workload] = spent
+		if workload != "" {
+			named = append(named, workloadUse{workload, spent.sum(), spent})
 		}
 	}
 	if len(w) < maxWorkloads {
 		return
 	}
-	w[""] = w[""].merged(least.spent)
-	delete(w, least.workload)
+	slices.SortFunc(named, largerFirst)
+	var unnamed buckets
+	for _, least := range named[len(named)*3/4:] {
+		unnamed = unnamed.merged(least.spent)
+		delete(w, least.workload)
+	}
+	w[""] = w[""].merged(unnamed)
 }
 
 func (w byWorkload) takeBack(workload string, units core.Units) {

@@ -13,8 +13,10 @@ import (
 const (
 	// starvedBelow is in bytes a second. A link of 50 Mbit/s carries 6 MB, and an SD card writes 10 MB.
 	starvedBelow = 4e6
-	// leastStarved is how many nodes must be starved, however few others are fed.
-	leastStarved = 4
+	// fewestStarved is how many nodes must be starved, however few others are fed.
+	fewestStarved = 4
+	// sampled is how many running and how many ended pulls describe a stall. Thousands may be starved, and every scheduling cycle asks.
+	sampled = 64
 	// fastFrom is the rate at which a pull shows that the registry keeps up. It is well above starvedBelow, because the size of
 	// an image includes the layers that a node had already.
 	fastFrom = 8 * starvedBelow
@@ -41,7 +43,8 @@ func (l *Learner) StarvesAfter(t Transfer) time.Duration {
 // pull of each node. load is how many nodes pull now, and many the result of [Many].
 func (l *Learner) Stall(now time.Time, running []Transfer, load, many int) (Stall, bool) {
 	ended := l.slow.starved.within(now, evidenceWithin)
-	least := max(leastStarved, 2*len(within(l.slow.fed, now, evidenceWithin)))
+	ended = ended[max(0, len(ended)-l.SampleSize(now)):]
+	least := l.leastStarved(now)
 	if len(running)+len(ended) < least || now.Sub(l.slow.fastAt) < time.Minute || (load < many && len(running) == 0 && !l.endedJustNow(now)) {
 		return Stall{}, false
 	}
@@ -60,6 +63,14 @@ func (l *Learner) Stall(now time.Time, running []Transfer, load, many int) (Stal
 	}
 	return sum.stall(), true
 }
+
+// leastStarved returns how many nodes must be starved to show a stall.
+func (l *Learner) leastStarved(now time.Time) int {
+	return max(fewestStarved, 2*len(within(l.slow.fed, now, evidenceWithin)))
+}
+
+// SampleSize returns how many of the running starved pulls [Learner.Stall] needs at most. More would not change whether there is a stall.
+func (l *Learner) SampleSize(now time.Time) int { return max(sampled, l.leastStarved(now)) }
 
 // endedJustNow reports whether a starved pull has ended since the last decisions. Pulls that share a link tend to end together,
 // and none is left running then.

@@ -13,6 +13,8 @@ import (
 type Plan struct {
 	// Warm are the nodes with room where a pod causes no new pull: they have the images, or are pulling them.
 	Warm []Node
+	// Unlisted is how many more such nodes there are for each in Warm, if that is only a sample.
+	Unlisted float64
 	// ColdRoom is the room on each of the other nodes, the largest first.
 	ColdRoom   []int
 	PodsInZone []int
@@ -49,6 +51,8 @@ func (p *Plan) Begin(minNodes int) {
 			following.Fresh++
 		}
 	}
+	following.Room = p.withUnlisted(following.Room)
+	following.Fresh = p.withUnlisted(following.Fresh)
 	p.UnusedWarm = following.Fresh
 	p.Pulls = following.Seeds(slices.Values(p.ColdRoom))
 	p.Share = p.Placed + p.ToPlace
@@ -81,8 +85,11 @@ func (p *Plan) WarmRoom() (pods int) {
 	for i := range p.Warm {
 		pods += p.Warm[i].Room
 	}
-	return pods
+	return p.withUnlisted(pods)
 }
+
+// withUnlisted estimates a sum over all warm nodes from that over Warm.
+func (p *Plan) withUnlisted(sum int) int { return sum + int(float64(sum)*p.Unlisted) }
 
 // PerZone returns how many pods the emptiest and the fullest of the even zones will have.
 func (p *Plan) PerZone() (fewest, most int) {
@@ -94,7 +101,7 @@ func (p *Plan) PerZone() (fewest, most int) {
 func (p *Plan) coldZones() (zones int) {
 	places := slices.Clone(p.PodsInZone)
 	for i := range p.Warm {
-		places[p.Warm[i].Zone] += p.Warm[i].Room
+		places[p.Warm[i].Zone] += p.withUnlisted(p.Warm[i].Room)
 	}
 	fewest, _ := p.PerZone()
 	for _, zone := range p.EvenZones {
@@ -146,6 +153,7 @@ func (p *Plan) placesAt(share int) (places int) {
 			places += max(0, min(n.Room, share-n.Pods))
 		}
 	}
+	places = p.withUnlisted(places)
 	for _, room := range p.ColdRoom[:p.Pulls] {
 		places += min(room, share)
 	}
