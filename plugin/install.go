@@ -187,7 +187,7 @@ func WriteManifests(w io.Writer, version, digest string) error {
 
 func defaultPolicyObject(spec v1alpha1.PacePolicySpec) *unstructured.Unstructured {
 	fields, _ := runtime.DefaultUnstructuredConverter.ToUnstructured(&spec) // cannot fail for our own types
-	return setup.Object("PacePolicy", "", installation.DefaultPolicyName, fields)
+	return setup.Object("PacePolicy", "", v1alpha1.DefaultPolicyName, fields)
 }
 
 // decideExtras decides whether Pace holds new nodes, may pre-pull and pulls first. A new installation does the
@@ -195,10 +195,10 @@ func defaultPolicyObject(spec v1alpha1.PacePolicySpec) *unstructured.Unstructure
 // now or at an earlier install.
 func (o *installOptions) decideExtras(ctx context.Context, c *cluster.Cluster, model *view.Install) error {
 	var existing v1alpha1.PacePolicy
-	err := c.Client.Get(ctx, client.ObjectKey{Name: installation.DefaultPolicyName}, &existing)
+	err := c.Client.Get(ctx, client.ObjectKey{Name: v1alpha1.DefaultPolicyName}, &existing)
 	fresh := apierrors.IsNotFound(err) || meta.IsNoMatchError(err)
 	if err != nil && !fresh {
-		return fmt.Errorf("reading PacePolicy %s: %w", installation.DefaultPolicyName, err)
+		return fmt.Errorf("reading PacePolicy %s: %w", v1alpha1.DefaultPolicyName, err)
 	}
 	var controller appsv1.Deployment
 	installed := c.Client.Get(ctx, client.ObjectKey{Namespace: v1alpha1.Namespace, Name: cluster.ControllerName}, &controller) == nil
@@ -375,7 +375,7 @@ func (o *installOptions) keepsPolicy() bool { return o.existingMode != "" && !o.
 
 // applyPolicy applies the default policy, unless it is kept.
 func (o *installOptions) applyPolicy(ctx context.Context, c *cluster.Cluster, model *view.Install) (err error) {
-	done := view.Applied{Kind: "PacePolicy", Name: installation.DefaultPolicyName, Change: "created"}
+	done := view.Applied{Kind: "PacePolicy", Name: v1alpha1.DefaultPolicyName, Change: "created"}
 	switch {
 	case o.keepsPolicy():
 		done.Change, model.Mode = "kept", string(o.existingMode)

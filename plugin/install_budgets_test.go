@@ -183,7 +183,7 @@ func TestInstallRemembersWhetherToFindRegistries(t *testing.T) {
 
 func TestAnUpgradeBeginsToFindRegistries(t *testing.T) {
 	t.Parallel()
-	h := newHarness(t, readyDeployments(), &v1alpha1.PacePolicy{ObjectMeta: metav1.ObjectMeta{Name: installation.DefaultPolicyName}},
+	h := newHarness(t, readyDeployments(), &v1alpha1.PacePolicy{ObjectMeta: metav1.ObjectMeta{Name: v1alpha1.DefaultPolicyName}},
 		&appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: v1alpha1.Namespace, Name: cluster.ControllerName}})
 	if h.expect(h.run("install"), ExitOK); !findsRegistries(h) {
 		t.Error("Pace may make no PullBudgets")

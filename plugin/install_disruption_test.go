@@ -21,7 +21,7 @@ func TestPauseDisruptionHoldsNoNode(t *testing.T) {
 	h := newHarness(t, readyDeployments())
 	for _, flag := range []string{"--pause-disruption", "--enforce"} { // the second run must keep what the first chose
 		h.expect(h.run("install", flag), ExitOK, "Installed.")
-		nodes := read(h, &v1alpha1.PacePolicy{ObjectMeta: metav1.ObjectMeta{Name: installation.DefaultPolicyName}}).Spec.Nodes
+		nodes := read(h, &v1alpha1.PacePolicy{ObjectMeta: metav1.ObjectMeta{Name: v1alpha1.DefaultPolicyName}}).Spec.Nodes
 		if nodes == nil || !nodes.PauseDisruption || nodes.Hold {
 			t.Errorf("after %s, spec.nodes is %+v, want only pauseDisruption", flag, nodes)
 		}
@@ -37,7 +37,7 @@ func TestPauseDisruptionHoldsNoNode(t *testing.T) {
 
 func TestPauseDisruptionSaysThatItKeepsAnExistingPolicy(t *testing.T) {
 	t.Parallel()
-	h := newHarness(t, readyDeployments(), &v1alpha1.PacePolicy{ObjectMeta: metav1.ObjectMeta{Name: installation.DefaultPolicyName}})
+	h := newHarness(t, readyDeployments(), &v1alpha1.PacePolicy{ObjectMeta: metav1.ObjectMeta{Name: v1alpha1.DefaultPolicyName}})
 	h.expect(h.run("install", "--pause-disruption"), ExitOK, "does not set nodes.pauseDisruption: true")
 	if !h.hasRole(manifests.Disruption) {
 		t.Error("the role was not granted")

@@ -13,7 +13,6 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/cli"
-	"github.com/pullpace/pace/plugin/internal/installation"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -58,7 +57,7 @@ func (o *installOptions) patchPullFirstOnly(ctx context.Context, c *cluster.Clus
 	if !o.pullFirst.onlyGiven || o.existingMode == "" || o.policySpec.PullFirst == nil {
 		return nil
 	}
-	policy := &v1alpha1.PacePolicy{ObjectMeta: metav1.ObjectMeta{Name: installation.DefaultPolicyName}}
+	policy := &v1alpha1.PacePolicy{ObjectMeta: metav1.ObjectMeta{Name: v1alpha1.DefaultPolicyName}}
 	patch := fmt.Appendf(nil, `{"spec":{"pullFirst":{"only":%t,"rollouts":%q}}}`, o.pullFirst.only, o.policySpec.PullFirstFor(nil))
 	if err := o.dry.Client(c.Client).Patch(ctx, policy, client.RawPatch(types.MergePatchType, patch), client.FieldOwner(cluster.FieldManager)); err != nil {
 		return fmt.Errorf("setting pullFirst.only in PacePolicy %s: %w", policy.Name, err)

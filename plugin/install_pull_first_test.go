@@ -10,7 +10,6 @@ import (
 	"github.com/pullpace/pace/manifests"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/plugin/cluster"
-	"github.com/pullpace/pace/plugin/internal/installation"
 )
 
 func TestInstallRemembersItsChoicesAboutPullingFirst(t *testing.T) {
@@ -28,7 +27,7 @@ func TestInstallRemembersItsChoicesAboutPullingFirst(t *testing.T) {
 		{"--pull-first-kube-system=false", false, false},
 	} {
 		h.expect(h.run(strings.Fields("install "+step.flags)...), ExitOK)
-		spec := read(h, &v1alpha1.PacePolicy{ObjectMeta: metav1.ObjectMeta{Name: installation.DefaultPolicyName}}).Spec
+		spec := read(h, &v1alpha1.PacePolicy{ObjectMeta: metav1.ObjectMeta{Name: v1alpha1.DefaultPolicyName}}).Spec
 		permitted := cluster.InstallationOf(t.Context(), h.client)
 		if spec.OnlyPullsFirst() != step.only || spec.PullFirstFor(nil) != v1alpha1.PullFirstAlways || permitted.KubeSystem != step.kubeSystem {
 			t.Errorf("after %q: %+v, %+v", step.flags, spec.PullFirst, permitted)

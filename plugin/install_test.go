@@ -79,7 +79,7 @@ func TestInstall(t *testing.T) {
 	if !strings.HasPrefix(image, "registry.corp:5000/pace/pacer:") {
 		t.Errorf("image %s", image)
 	}
-	policy := &v1alpha1.PacePolicy{ObjectMeta: metav1.ObjectMeta{Name: installation.DefaultPolicyName}}
+	policy := &v1alpha1.PacePolicy{ObjectMeta: metav1.ObjectMeta{Name: v1alpha1.DefaultPolicyName}}
 	if got := read(h, policy).Spec.Mode; got != v1alpha1.Shadow {
 		t.Errorf("mode %s, want Shadow", got)
 	}
@@ -140,7 +140,7 @@ func TestInstallHoldsNewNodesOnlyWhereAskedTo(t *testing.T) {
 	t.Parallel()
 	const reach = "node holds are on, and apply to all nodes"
 	policy := func(mode v1alpha1.Mode, nodes *v1alpha1.Nodes) client.Object {
-		return &v1alpha1.PacePolicy{ObjectMeta: metav1.ObjectMeta{Name: installation.DefaultPolicyName}, Spec: v1alpha1.PacePolicySpec{Mode: mode, Nodes: nodes}}
+		return &v1alpha1.PacePolicy{ObjectMeta: metav1.ObjectMeta{Name: v1alpha1.DefaultPolicyName}, Spec: v1alpha1.PacePolicySpec{Mode: mode, Nodes: nodes}}
 	}
 	installed := func(policy client.Object) []client.Object {
 		return []client.Object{
@@ -177,7 +177,7 @@ func TestInstallHoldsNewNodesOnlyWhereAskedTo(t *testing.T) {
 				h.expectNone("all nodes")
 			}
 			for range 2 { // the second time an installation exists
-				policy := read(h, &v1alpha1.PacePolicy{ObjectMeta: metav1.ObjectMeta{Name: installation.DefaultPolicyName}})
+				policy := read(h, &v1alpha1.PacePolicy{ObjectMeta: metav1.ObjectMeta{Name: v1alpha1.DefaultPolicyName}})
 				holds := policy.Spec.Nodes != nil && policy.Spec.Nodes.Hold
 				role := h.client.Get(t.Context(), client.ObjectKey{Name: installation.NodeWavesRole}, &rbacv1.ClusterRole{}) == nil
 				if fresh := len(tc.there) == 0; (policy.Spec.Placement != nil) != fresh {
@@ -196,7 +196,7 @@ func TestInstallHoldsNewNodesOnlyWhereAskedTo(t *testing.T) {
 func TestOnlyANewPolicyBeginsToPullFirst(t *testing.T) {
 	t.Parallel()
 	existing := func(pullFirst *v1alpha1.PullFirst) []client.Object {
-		return []client.Object{&v1alpha1.PacePolicy{ObjectMeta: metav1.ObjectMeta{Name: installation.DefaultPolicyName},
+		return []client.Object{&v1alpha1.PacePolicy{ObjectMeta: metav1.ObjectMeta{Name: v1alpha1.DefaultPolicyName},
 			Spec: v1alpha1.PacePolicySpec{Mode: v1alpha1.Shadow, PullFirst: pullFirst}}}
 	}
 	for name, tc := range map[string]struct {
@@ -215,7 +215,7 @@ func TestOnlyANewPolicyBeginsToPullFirst(t *testing.T) {
 				if notes := strings.Contains(h.out.String(), "does not set pullFirst"); command != "mode shadow" && notes != (tc.want == v1alpha1.PullFirstNever) {
 					t.Errorf("%s notes the missing field: %t", command, notes)
 				}
-				policy := read(h, &v1alpha1.PacePolicy{ObjectMeta: metav1.ObjectMeta{Name: installation.DefaultPolicyName}})
+				policy := read(h, &v1alpha1.PacePolicy{ObjectMeta: metav1.ObjectMeta{Name: v1alpha1.DefaultPolicyName}})
 				if got := policy.Spec.PullFirstFor(nil); got != tc.want {
 					t.Errorf("after %s, pullFirst.rollouts is %s, want %s", command, got, tc.want)
 				}

@@ -57,7 +57,7 @@ func TestWithoutPacingStaysUntilItIsTakenBack(t *testing.T) {
 	h.expect(h.run("install", "--without-pacing"), ExitOK, "only pulls first")
 	wantSmall("asking for it", true)
 	var policy v1alpha1.PacePolicy
-	if err := h.client.Get(t.Context(), client.ObjectKey{Name: installation.DefaultPolicyName}, &policy); err != nil || !policy.Spec.OnlyPullsFirst() {
+	if err := h.client.Get(t.Context(), client.ObjectKey{Name: v1alpha1.DefaultPolicyName}, &policy); err != nil || !policy.Spec.OnlyPullsFirst() {
 		t.Errorf("the policy is %+v, %v; want pullFirst.only", policy.Spec, err)
 	}
 	h.expect(h.run("install", "--enforce"), ExitOK, "--without-pacing=false")

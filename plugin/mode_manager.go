@@ -6,7 +6,6 @@ import (
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/plugin/cluster"
-	"github.com/pullpace/pace/plugin/internal/installation"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -18,7 +17,7 @@ func managerOf(p *v1alpha1.PacePolicy) *view.PolicyManager {
 	}
 	manager := &view.PolicyManager{Tool: found.Tool, Object: found.Object, Field: "spec.mode"}
 	// Pace's own chart gives its policy this name and annotation. For any other chart, Pace does not know which value sets the mode.
-	if p.Name == installation.DefaultPolicyName && p.Annotations["helm.sh/resource-policy"] == "keep" {
+	if p.Name == v1alpha1.DefaultPolicyName && p.Annotations["helm.sh/resource-policy"] == "keep" {
 		manager.Field = view.ChartModeValue
 	}
 	switch found.Tool {

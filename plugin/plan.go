@@ -34,13 +34,16 @@ type planOptions struct {
 func newPlan(s *cli.Session) *cobra.Command {
 	o := &planOptions{Importer: importer.New(s)}
 	cmd := &cobra.Command{
-		Use:   "plan [-f PATH --nodes N] [--grow-to N]",
+		Use:   "plan [nodepool/NAME | -f PATH --nodes N] [--grow-to N] [--policy FILE]",
 		Short: "Predict whether the pulls of a future event succeed, from manifests or a cluster",
 		Long: "Simulate a scale-up, a node replacement or a rollout without Pace, and say whether the pulls succeed.\n" +
 			"They do if no registry throttles or fails a pull, and no pod waits 10 minutes for downloads. The\n" +
 			"answer has the margin, what to do first, the causes, the remedies and the assumptions.\n\n" +
 			"With -f or -k, the workloads come from manifests, and no cluster is contacted. Otherwise the\n" +
-			"command reads the cluster, and changes nothing. It pulls no image.\n\n" +
+			"command reads the cluster, and changes nothing. It pulls no image. With nodepool/NAME, it takes\n" +
+			"that pool with its workloads, its boot time, and the quota that remains now.\n\n" +
+			"It also simulates Pace with the policy in force, and prints a patch if another setting is clearly\n" +
+			"better. --policy tests a PacePolicy of your own.\n\n" +
 			"It reads the files, directories, kustomizations and charts that you name, and the paths that their\n" +
 			"objects of Flux and Argo CD name. It renders charts with your helm, runs no plugin or script, and\n" +
 			"downloads nothing without --fetch. If a directory has charts or kustomizations below it that it\n" +
@@ -58,14 +61,16 @@ func newPlan(s *cli.Session) *cobra.Command {
 		Example: s.Examples(
 			"# Will the pulls succeed if 40 nodes grow to 200?",
 			"plan -f manifests/ --nodes 40 --grow-to 200",
-			"# The same for one cluster of a GitOps repository, with its remote charts",
+			"# Grow a pool of the current cluster, and test a policy for it",
+			"plan nodepool/general --grow-to 200 --policy waves.yaml",
+			"# Ask about one cluster of a GitOps repository, with its remote charts",
 			"plan -f clusters/production --fetch --nodes 40 --grow-to 200",
 			"# Replace all nodes of the current cluster, and write a report",
 			"plan --replace-nodes --html report.html",
 			"# Keep the scenario, to correct its assumptions and run it with simulate",
 			"plan -k overlays/production --nodes 40 --grow-by 3 --save friday.yaml",
 		),
-		Args:    cli.ArgCount(0, 0),
+		Args:    o.Args,
 		PreRunE: o.complete,
 		RunE:    func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context()) },
 	}
@@ -175,7 +180,7 @@ func (o *planOptions) simulate(ctx context.Context, sc *scenario.Scenario, progr
 	}
 	progress.OnVerdict(o.showVerdict)
 	progress.Amend(o.amend)
-	result, err := progress.Run(ctx, simulate.Options{Trials: trials, Seeds: simulate.PlanSeeds, Budgets: source.Budgets})
+	result, err := progress.Run(ctx, simulate.Options{Trials: trials, Seeds: simulate.PlanSeeds, Budgets: source.Budgets, PolicyName: source.PolicyName()})
 	if err != nil {
 		return result, err
 	}
@@ -201,12 +206,13 @@ func (o *planOptions) simulate(ctx context.Context, sc *scenario.Scenario, progr
 	if verdict.Result == report.CannotTell {
 		return result, margin.AddMarginInDaemonSets(ctx, result.Verdict, source, plan)
 	}
-	return result, margin.NewSearch(source, plan, sc).AddMarginInNodes(ctx, result.Verdict, sc)
+	return result, margin.NewSearch(source, plan).AddMarginInNodes(ctx, result.Verdict, sc)
 }
 
 // amend adds to a result what its scenario does not tell.
 func (o *planOptions) amend(r report.Result) report.Result {
 	r.Readings = o.readings
+	r.Candidate, r.InForce = o.Candidate(o.shown.Source), o.shown.Source.PolicyInForce()
 	r.Coverage = o.Coverage(o.shown.Draft)
 	nodeOnly := o.shown.Source.NodeOnly
 	return r.WithNodeOnlyImages(nodeOnly.LostImages, nodeOnly.PreloadedImages, o.Plan.ReplaceNodes)

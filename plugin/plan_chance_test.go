@@ -144,21 +144,17 @@ func TestTheVerdictIsPrintedBeforeRemediesAreSimulated(t *testing.T) {
 	}
 }
 
-// These are the manifests of many.sh. A run with Pace would take twice as long as all the rest.
-func TestALargeEventThatHoldsIsNotSimulatedWithPace(t *testing.T) {
+func TestALargeEventIsSimulatedWithPace(t *testing.T) {
 	t.Parallel()
-	for workloads, wantsPace := range map[int]bool{200: true, 2000: false} {
-		var manifests strings.Builder
-		for i := range workloads {
-			const text = "---\n{apiVersion: apps/v1, kind: Deployment, metadata: {name: w%d}, spec: {replicas: 2, template: {spec: {containers: [{name: c, image: 'registry.example/a/w%[1]d:1'}]}}}}\n"
-			fmt.Fprintf(&manifests, text, i)
-		}
-		h := repositoryHarness(t, map[string]string{"in.yaml": manifests.String()})
-		plan, code := planned(t, h, fmt.Sprintf("-f in.yaml --nodes %d --grow-by 1.4", workloads/4))
-		hasPace := slices.ContainsFunc(plan.Remedies, func(r report.Remedy) bool { return r.Name == "Pace" })
-		saysSo := slices.ContainsFunc(plan.Assumptions, func(a report.Assumption) bool { return a.Code == "PaceNotSimulated" })
-		if code != cli.ExitOK || plan.Verdict.Pulls != int64(workloads) || hasPace != wantsPace || saysSo == wantsPace {
-			t.Errorf("%d workloads: exit code %d, %d pulls, remedies %+v, and PaceNotSimulated is %t", workloads, code, plan.Verdict.Pulls, plan.Remedies, saysSo)
-		}
+	const workloads = 2000
+	var manifests strings.Builder
+	for i := range workloads {
+		const text = "---\n{apiVersion: apps/v1, kind: Deployment, metadata: {name: w%d}, spec: {replicas: 2, template: {spec: {containers: [{name: c, image: 'registry.example/a/w%[1]d:1'}]}}}}\n"
+		fmt.Fprintf(&manifests, text, i)
+	}
+	h := repositoryHarness(t, map[string]string{"in.yaml": manifests.String()})
+	plan, code := planned(t, h, fmt.Sprintf("-f in.yaml --nodes %d --grow-by 1.4", workloads/4))
+	if code != cli.ExitOK || plan.Verdict.Pulls != workloads || !slices.ContainsFunc(plan.Remedies, func(r report.Remedy) bool { return r.Name == "Pace" }) {
+		t.Errorf("exit code %d, %d pulls, remedies %+v", code, plan.Verdict.Pulls, plan.Remedies)
 	}
 }

@@ -33,8 +33,8 @@ func TestPlanAnswersFor5000Deployments(t *testing.T) {
 		if code != ExitHold || plan.Verdict.Quotas[0].Needed != 120 {
 			t.Errorf("plan exits with code %d and has the quotas %+v, want 120 pulls", code, plan.Verdict.Quotas)
 		}
-		if !slices.ContainsFunc(plan.Assumptions, func(a report.Assumption) bool { return a.Code == "PaceNotSimulated" }) {
-			t.Error("the answer does not say that it leaves out Pace, whose run would take many minutes")
+		if !slices.ContainsFunc(plan.Remedies, func(r report.Remedy) bool { return r.Name == "Pace" }) {
+			t.Errorf("the answer leaves out Pace: %+v", plan.Remedies)
 		}
 		// The import fails unless `simulate` can read its file, which has over 2 MiB.
 		h.expect(h.run(strings.Fields("simulate import "+flags)...), ExitOK)

@@ -143,17 +143,12 @@ func (o *simulateOptions) nextCommand(r report.Result, sc *scenario.Scenario, fi
 	switch {
 	case r.TooLargeForTrials:
 		return o.s.Program() + shell.Command(" simulate %s --find-limit", file)
-	case isBuiltIn(file):
+	case scenario.BuiltInYAML(file) != nil:
 		return o.s.Program() + shell.Command(" simulate --list %s > %s", file, o.s.UnusedFile(file, ".yaml"))
 	case o.html == "":
 		return o.s.Program() + shell.Command(" simulate %s --html %s", file, o.s.UnusedFile("report", ".html"))
 	}
 	return ""
-}
-
-func isBuiltIn(name string) bool {
-	builtIn, _ := scenario.BuiltIn() // scenarioText has reported any error
-	return slices.ContainsFunc(builtIn, func(s scenario.Story) bool { return s.Name == name })
 }
 
 // limiterOf returns which limit of a registry slows the policy down. Empty: none does, or this is an option of the
@@ -206,12 +201,8 @@ func inFile(file string, err error) error {
 
 // scenarioText returns a built-in scenario by its name, or else reads a file.
 func scenarioText(s *cli.Session, file string) ([]byte, error) {
-	builtIn, err := scenario.BuiltIn()
-	if err != nil {
-		return nil, err
-	}
-	if i := slices.IndexFunc(builtIn, func(s scenario.Story) bool { return s.Name == file }); i >= 0 {
-		return builtIn[i].YAML, nil
+	if text := scenario.BuiltInYAML(file); text != nil {
+		return text, nil
 	}
 	text, err := scenarioFile(s, file)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -275,16 +266,16 @@ func defaultsOf(sc *scenario.Scenario) view.Defaulted {
 
 // listBuiltIn lists the built-in scenarios, or prints the one that is named.
 func (o *simulateOptions) listBuiltIn(names []string) error {
-	builtIn, err := scenario.BuiltIn()
-	if err != nil {
-		return err
-	}
 	if len(names) > 0 {
-		i := slices.IndexFunc(builtIn, func(s scenario.Story) bool { return s.Name == names[0] })
-		if i < 0 || len(names) > 1 {
+		text := scenario.BuiltInYAML(names[0])
+		if text == nil || len(names) > 1 {
 			return cli.Usagef("--list takes no file, only the name of a built-in scenario to print")
 		}
-		_, err := o.s.Env.Out.Write(builtIn[i].YAML)
+		_, err := o.s.Env.Out.Write(text)
+		return err
+	}
+	builtIn, err := scenario.BuiltIn()
+	if err != nil {
 		return err
 	}
 	model := view.Stories{Items: view.Each(builtIn, func(s scenario.Story) view.Story { return view.Story{Name: s.Name, Story: s.Story} })}

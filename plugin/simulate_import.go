@@ -12,7 +12,7 @@ import (
 func newImport(s *cli.Session) *cobra.Command {
 	o := importer.New(s)
 	cmd := &cobra.Command{
-		Use:   "import [-f PATH --nodes N] > FILE",
+		Use:   "import [nodepool/NAME | -f PATH --nodes N] > FILE",
 		Short: "Write a scenario for the simulator from manifests or from the cluster",
 		Long: "Write a scenario that `simulate` runs as it is. Its list spec.assumptions says what is not\n" +
 			"counted, left out or assumed, and every result shows that list.\n\n" +
@@ -24,7 +24,7 @@ func newImport(s *cli.Session) *cobra.Command {
 			"Numbers, sizes and the alphabetical order of names are kept.",
 		Example: s.Examples("simulate import -f manifests/ --nodes 40 --grow-to 200 > friday.yaml",
 			"simulate import --replace-nodes --outage quay.io --login > upgrade.yaml", "simulate import --anonymize --name monday > monday.yaml"),
-		Args:    cli.ArgCount(0, 0),
+		Args:    o.Args,
 		PreRunE: o.Complete,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			source, err := o.Read(cmd.Context())

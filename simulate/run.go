@@ -10,7 +10,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pullpace/pace/internal/effort"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/simulate/policy"
 	"github.com/pullpace/pace/simulate/report"
@@ -38,6 +37,8 @@ type Options struct {
 	Seeds int
 	// Budgets are the PullBudgets that exist already. Advice to declare a limit changes one of these, if it is for that registry.
 	Budgets []v1alpha1.PullBudget
+	// PolicyName is the name of the PacePolicy that the advice for a better policy patches; empty: that of an installation.
+	PolicyName string
 	// Partial is called with the result so far whenever a group of runs has ended: first with the verdict, before any run with
 	// Pace starts. A caller can show the last one if the context ends.
 	Partial func(report.Result)
@@ -62,7 +63,6 @@ func Run(ctx context.Context, s *scenario.Scenario, o Options) (report.Result, e
 	if err := sim.tryUnpacedRemedies(ctx); err != nil {
 		return report.Result{}, err
 	}
-	sim.dropSlowPacing()
 	if err := sim.play(ctx, func(*job) bool { return true }); err != nil {
 		return report.Result{}, err
 	}
@@ -70,7 +70,10 @@ func Run(ctx context.Context, s *scenario.Scenario, o Options) (report.Result, e
 		return report.Result{}, err
 	}
 	o.share(sim.result)
-	r, err := withReruns(ctx, sim.result, sim.spec, o)
+	r, err := withReruns(ctx, sim.result, sim.spec, sim.options)
+	if err == nil && s.GuessesCapacity() {
+		r, err = withOtherCapacity(ctx, r, sim.spec, sim.options)
+	}
 	if err != nil {
 		return report.Result{}, err
 	}
@@ -144,33 +147,6 @@ func (s *simulation) tryUnpacedRemedies(ctx context.Context) (err error) {
 		s.result, err = withUnpacedRemedies(ctx, s.result, s.spec, s.options)
 	}
 	return err
-}
-
-// dropSlowPacing leaves the runs with Pace out of a plan if they would be slow. Their time grows with the square of the cluster,
-// because each scheduling cycle looks at every workload. If Pace has something to mend, its run may cost as much as a whole search.
-func (s *simulation) dropSlowPacing() {
-	r := &s.result
-	if s.options.Trials != PlanTrials || r.Verdict == nil || len(s.spec.Goals) > 0 {
-		return
-	}
-	unthrottled := r.Baseline()
-	unthrottled.Events = leastCost(unthrottled)
-	paced := costWithPace(unthrottled)
-	why := "the event is very large"
-	switch isNeeded := r.Verdict.Result == report.DoNotHold || r.HasDowntime(); {
-	case s.options.Trials.affords(paced), isNeeded && paced <= effort.Limit:
-		return
-	case !isNeeded:
-		why = "the event is large and no pull is throttled"
-	}
-	s.jobs = s.jobsThat((*job).isAsItIs)
-	weightier := slices.DeleteFunc(slices.Clone(r.Assumptions), func(a report.Assumption) bool { return a.Weight == report.Assumed })
-	r.Assumptions = slices.Insert(slices.Clip(r.Assumptions), len(weightier), report.Assumption{
-		Code:    "PaceNotSimulated",
-		Weight:  report.LeftOut,
-		Message: "Pace is not simulated, because " + why + ".",
-		Action:  "To compare Pace all the same, add --html FILE.",
-	})
 }
 
 func (s *simulation) jobsThat(match func(*job) bool) []*job {

@@ -20,8 +20,7 @@ const (
 	CheapTrials
 	// AllTrials runs trials however long they take.
 	AllTrials
-	// PlanTrials is CheapTrials without the trials that cannot change [report.Result.Plan]. Pace does not run in a very large event,
-	// or in a large one whose pulls succeed.
+	// PlanTrials is CheapTrials without the trials that cannot change [report.Result.Plan].
 	PlanTrials
 )
 
@@ -30,21 +29,16 @@ const (
 	runsOfASearch = 20
 	// pacedEventCost is how many events without Pace take as long as one event with its scheduling cycles.
 	pacedEventCost = 16
-	// workloadsPerEventCost is how many workloads add one to that, because a scheduling cycle looks at each.
+	// workloadsPerEventCost is how many workloads add one to that, because a scheduling cycle looks at each that waits.
 	workloadsPerEventCost = 12
 )
 
 // cost returns the size of a run, in events without Pace.
 func cost(p report.Policy) int64 {
 	if p.Paced {
-		return costWithPace(p)
+		return (pacedEventCost + int64(len(p.Workloads))/workloadsPerEventCost) * p.Events
 	}
 	return p.Events
-}
-
-// costWithPace returns the cost of a run with Pace that has as many events and workloads as p.
-func costWithPace(p report.Policy) int64 {
-	return (pacedEventCost + int64(len(p.Workloads))/workloadsPerEventCost) * p.Events
 }
 
 // leastCost returns the cost of a run without the retries of throttled pulls. Most remedies and the first trials end the
@@ -75,6 +69,9 @@ func withReruns(ctx context.Context, r report.Result, spec *scenario.Spec, o Opt
 	}
 	r, err := withRemedies(ctx, r, spec, o)
 	if err != nil {
+		return r, err
+	}
+	if r, err = withBetterPolicy(ctx, r, spec, o); err != nil {
 		return r, err
 	}
 	r, err = withSafeguards(ctx, r, spec, o)

@@ -72,6 +72,7 @@ func quotas(judged, free *job) (all []report.Quota) {
 			WindowSeconds: window.Seconds(),
 			Total:         demand.Total,
 			Allowance:     allowance,
+			Spent:         limiter.Spent,
 			Shared:        shared,
 			Curve:         limitInWords(registry, limiter),
 		})

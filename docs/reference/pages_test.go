@@ -75,7 +75,7 @@ func result(t *testing.T) string {
 func plan(t *testing.T) string {
 	t.Helper()
 	var sources [][]byte
-	for _, file := range []string{"plan.go", "verdict.go", "assumptions.go", "input.go", "declaration.go", "node_only.go", "readings.go", "downtime.go"} {
+	for _, file := range []string{"plan.go", "verdict.go", "assumptions.go", "input.go", "declaration.go", "policies.go", "node_only.go", "readings.go", "downtime.go"} {
 		source, err := os.ReadFile("../../simulate/report/" + file)
 		if err != nil {
 			t.Fatal(err)

@@ -66,13 +66,15 @@ func counting(requests bool) scenario.Counting {
 	return scenario.CountPull
 }
 
+func hasProbedLimit(a v1alpha1.AccountStatus) bool { return a.Limit > 0 && a.Window.Duration > 0 }
+
 // probedLimiters returns the limit that the controller read for the first budget, if any.
 func probedLimiters(budgets []v1alpha1.PullBudget) []draft.Limiter {
 	if len(budgets) == 0 {
 		return nil
 	}
 	for _, a := range budgets[0].Status.Accounts {
-		if a.Limit > 0 && a.Window.Duration > 0 {
+		if hasProbedLimit(a) {
 			counts := counting(a.Counts == v1alpha1.CountsRequests)
 			return []draft.Limiter{{Type: scenario.RollingLog, Per: scopeOf(budgets), Counts: counts, Limit: &a.Limit, Window: a.Window.Duration}}
 		}

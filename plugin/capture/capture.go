@@ -32,6 +32,7 @@ import (
 
 // Cluster is what was read from a cluster.
 type Cluster struct {
+	Pool              *NamedPool // nil unless the cluster was narrowed to one pool
 	Nodes             []corev1.Node
 	Pods              []corev1.Pod
 	Deployments       []appsv1.Deployment

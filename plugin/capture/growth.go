@@ -1,17 +1,21 @@
 package capture
 
 import (
-	"cmp"
+	"errors"
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/utils/ptr"
 
 	"github.com/pullpace/pace/internal/kube/inspect"
 	kubeworkload "github.com/pullpace/pace/internal/kube/workload"
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/plugin/internal/draft"
 	"github.com/pullpace/pace/plugin/internal/guess"
 	"github.com/pullpace/pace/plugin/view"
@@ -24,8 +28,12 @@ const MaxNodes = 500_000
 // grow adds nodes to all pools in proportion, and pods for them to run.
 func (s *capture) grow() error {
 	from := view.Sum(s.pools, func(p *pool) int { return p.size })
-	to := cmp.Or(s.plan.GrowTo, int(math.Round(float64(from)*s.plan.GrowBy)))
+	to := s.plan.NodesAfter(from)
 	switch {
+	case s.Pool != nil && to <= from:
+		return fmt.Errorf("a pool of %s cannot grow to %d; ask for more nodes, as with --grow-to %d", view.Noun(from, "usable node"), to, 2*from)
+	case from == 0 && len(s.unusableNodes) > 0:
+		return errors.New("all nodes are tainted or cordoned; name the pool that grows, as nodepool/NAME")
 	case to <= from || from == 0:
 		return fmt.Errorf("a cluster of %s cannot grow to %d; ask for more nodes, as with --grow-to %d", view.Noun(from, "usable node"), to, 2*max(from, 1))
 	case to > MaxNodes:
@@ -35,10 +43,15 @@ func (s *capture) grow() error {
 	seen, added := 0, 0
 	for _, p := range s.pools { // rounding the running total makes the pools add up
 		seen += p.size
-		if p.added = seen*(to-from)/from - added; p.added > 0 {
-			s.timeline = append(s.timeline, draft.Event{AddNodes: &draft.AddNodes{Pool: p.name, Count: p.added}})
-			added += p.added
-		}
+		p.added = seen*(to-from)/from - added
+		added += p.added
+	}
+	if s.Pool != nil && !s.plan.RollOut && !s.plan.ReplaceNodes { // these need room beside the pods that fill the nodes
+		s.growNamedPool(from, to)
+		return nil
+	}
+	for _, p := range view.Where(s.pools, func(p *pool) bool { return p.added > 0 }) {
+		s.timeline = append(s.timeline, draft.Event{AddNodes: &draft.AddNodes{Pool: p.name, Count: p.added}})
 	}
 	before, after := 0, 0 // pods
 	var limited []string
@@ -47,7 +60,7 @@ func (s *capture) grow() error {
 		if w.batch {
 			replicas = s.batchSize(w)
 		}
-		if replicas == 0 && (w.owner.Kind == deploymentKind || w.owner.Kind == kubeworkload.RolloutKind) {
+		if replicas == 0 && w.growsWithNodes() {
 			replicas = divideUp(w.replicas*to, from)
 		}
 		if most, why := s.mostReplicas(w); replicas > max(most, w.replicas) {
@@ -66,9 +79,13 @@ func (s *capture) grow() error {
 			s.timeline = append(s.timeline, draft.Event{Scale: &draft.Scale{Workload: w.name, Replicas: replicas}})
 		}
 	}
-	s.fillNodes(max(divideUp(before, from), divideUp(after, to)))
+	s.fillNodes(scenario.PodsPerFullNode(before, from, after, to))
 	s.assumeGrowth(limited)
 	return nil
+}
+
+func (w *workload) growsWithNodes() bool {
+	return w.owner.Kind == deploymentKind || w.owner.Kind == kubeworkload.RolloutKind
 }
 
 func (s *capture) assumeGrowth(limited []string) {
@@ -76,6 +93,10 @@ func (s *capture) assumeGrowth(limited []string) {
 		Code: "Growth", Weight: scenario.Assumed, Action: editTimeline,
 		Message: "New nodes join at once and without images. Deployments and Rollouts grow by the same factor, and other services keep their size.",
 	})
+	s.assumeLimitedGrowth(limited)
+}
+
+func (s *capture) assumeLimitedGrowth(limited []string) {
 	s.assumeOf("workload", scenario.Assumption{
 		Code: "LimitedGrowth", Weight: scenario.Assumed, Action: editTimeline, Objects: limited,
 		Message: "The growth of %s is limited.",
@@ -108,7 +129,7 @@ func (s *capture) sizeAutoscaled() {
 			continue
 		}
 		possible, _ := s.mostReplicas(w)
-		possible = min(possible, kubeletMaxPods*view.Sum(s.pools, func(p *pool) int { return p.size }))
+		possible = min(possible, scenario.MaxPods*view.Sum(s.pools, func(p *pool) int { return p.size }))
 		most := max(min(w.scaled.most, possible), w.replicas)
 		if w.scaled.fewest >= most {
 			continue
@@ -157,7 +178,35 @@ func (s *capture) mostReplicas(w *workload) (most int, why string) {
 	if d := objectOf[appsv1.Deployment](s, w.owner); d != nil && d.Spec.Strategy.Type == appsv1.RecreateDeploymentStrategyType && w.replicas == 1 && w.maximum+w.ceiling == 0 {
 		limit(1, "a single pod with the strategy Recreate")
 	}
+	if reason := s.whySingleton(w); reason != "" {
+		limit(w.replicas, reason)
+	}
 	return most, why
+}
+
+// whySingleton returns why more nodes give a workload no more pods, or nothing. In manifests, one pod is often only the default.
+func (s *capture) whySingleton(w *workload) string {
+	d := objectOf[appsv1.Deployment](s, w.owner)
+	switch {
+	case !w.growsWithNodes() || w.maximum+w.ceiling > 0:
+	case w.owner.Namespace == v1alpha1.Namespace:
+		return "a part of Pace"
+	case slices.ContainsFunc(w.sample.Spec.Containers, electsLeader):
+		return "a controller that elects a leader"
+	case w.observed && w.owner.Namespace == metav1.NamespaceSystem && w.sample.Labels["k8s-app"] != "kube-dns": // DNS grows with the nodes
+		return "an add-on of the cluster"
+	case w.observed && w.replicas == 1 && (d == nil || ptr.Deref(d.Spec.Replicas, 1) == 1):
+		return "a single pod without an autoscaler"
+	}
+	return ""
+}
+
+// electsLeader reports whether a container has a flag such as --leader-elect or --enable-leader-election.
+func electsLeader(c corev1.Container) bool {
+	return slices.ContainsFunc(slices.Concat(c.Command, c.Args), func(arg string) bool {
+		name, value, _ := strings.Cut(arg, "=")
+		return value != "false" && (strings.HasSuffix(name, "-leader-elect") || strings.HasSuffix(name, "-leader-election"))
+	})
 }
 
 // isOncePer reports whether a required anti-affinity or a host port keeps any two pods of the workload apart.
@@ -185,23 +234,25 @@ func (s *capture) hasSingleWriter(w *workload) bool {
 	})
 }
 
-// fillNodes leaves each node one spare place. With the kubelet's maximum of pods, Pace would seem to need no pull at all: it
-// would put every new pod on the old nodes, which in truth lack the CPU and memory.
-func (s *capture) fillNodes(meanPods int) {
+// fillNodes gives each node that much room, and no less than one place more than the fullest node uses now.
+func (s *capture) fillNodes(room int) {
 	if s.plan.RollOut { // old and new pods may run side by side
-		meanPods *= 2
+		room = 2*room - 1
 	}
 	for _, p := range s.pools {
-		p.tightRoom = max(p.fullestNode, meanPods) + 1
+		p.tightRoom = max(p.fullestNode+1, room)
 	}
 }
 
 // assumeCapacity says how many pods a node takes.
 func (s *capture) assumeCapacity() {
 	a := scenario.Assumption{
-		Code: "NodeCapacity", Weight: scenario.Assumed,
+		Code: scenario.FullNodesCode, Weight: scenario.Assumed,
 		Message: "CPU and memory are assumed to suffice for as many pods as a kubelet allows.",
 		Action:  "Set `podsPerNode` in the scenario. With more capacity, Pace can put more pods on nodes that have their images.",
+	}
+	if s.hasAutoscaler() { // the assumption on growth says it
+		return
 	}
 	if len(s.pools) > 0 && s.pools[0].tightRoom > 0 {
 		a.Message = "The cluster is assumed to grow because its nodes are nearly full, so a node takes only one pod more than its share."

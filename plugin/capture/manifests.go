@@ -33,9 +33,6 @@ type Manifests struct {
 	Nodes int
 }
 
-// kubeletMaxPods is the kubelet's default.
-const kubeletMaxPods = 110
-
 // DraftManifests returns a scenario in which the workloads of some files run on one pool of nodes.
 func DraftManifests(m Manifests, name string, names Names, plan Plan) (*draft.Scenario, error) {
 	return names.inOrder(func(names Names) (*draft.Scenario, error) {
@@ -201,7 +198,7 @@ func (s *capture) draftAssumed(name string) *draft.Scenario {
 	spec.Egress = []draft.Egress{{Name: scenario.DefaultEgress, IPs: 1}}
 	s.assumeOneEgressIP()
 	pods := view.Sum(workloads, func(w *workload) int { return max(w.replicas, w.maximum) })
-	room := cmp.Or(pool.tightRoom, max(kubeletMaxPods, divideUp(2*pods, pool.size))) // twice, so that rollouts can surge
+	room := cmp.Or(pool.tightRoom, max(scenario.MaxPods, divideUp(2*pods, pool.size))) // twice, so that rollouts can surge
 	spec.NodePools = []draft.NodePool{{Name: pool.name, Nodes: pool.size, Zones: sets.List(pool.zones), PodsPerNode: room, DaemonSets: []string{}}}
 	s.assume(scenario.Assumption{
 		Code: "Nodes", Weight: scenario.Assumed,
@@ -213,7 +210,7 @@ func (s *capture) draftAssumed(name string) *draft.Scenario {
 	}
 	spec.Workloads = s.draftWorkloads()
 	s.addPlan(&spec)
-	if len(s.Budgets)+len(s.Policies) > 0 {
+	if len(s.Budgets)+len(s.Policies) > 0 || s.plan.Candidate != nil {
 		spec.Policies = s.draftPolicies()
 	}
 	return s.finish(name, spec, fmt.Sprintf("From manifests: %s with %s.", view.Noun(len(workloads), "workload"), view.Noun(len(s.images), "image")))

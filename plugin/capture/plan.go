@@ -1,7 +1,9 @@
 package capture
 
 import (
+	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -10,6 +12,7 @@ import (
 
 	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/registries"
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/plugin/internal/draft"
 	"github.com/pullpace/pace/plugin/internal/guess"
 	"github.com/pullpace/pace/plugin/view"
@@ -29,6 +32,8 @@ type Plan struct {
 	Login Login
 	// LoginOnNodes says that it also applies to pods without a pull secret.
 	LoginOnNodes bool
+	// Candidate is a PacePolicy to simulate beside the one in force, or nil.
+	Candidate *v1alpha1.PacePolicy
 	// Guessed says that nobody asked for the growth. It stands in for an event.
 	Guessed bool
 	// Reading decides what the input leaves open.
@@ -48,6 +53,11 @@ const (
 func (p Plan) HasEvent() bool { return p.grows() || p.ReplaceNodes || p.RollOut }
 
 func (p Plan) grows() bool { return p.GrowTo > 0 || p.GrowBy > 0 }
+
+// NodesAfter returns to how many nodes the plan grows a number of them, or 0 if it grows none.
+func (p Plan) NodesAfter(nodes int) int {
+	return cmp.Or(p.GrowTo, int(math.Round(float64(nodes)*p.GrowBy)))
+}
 
 // adopt checks a plan against the cluster, and turns its events into the timeline.
 func (s *capture) adopt(plan Plan) error {

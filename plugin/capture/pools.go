@@ -38,17 +38,20 @@ type pool struct {
 	added       int // by the plan
 	spared      int // how many nodes stay if the plan replaces nodes
 	zones       sets.Set[string]
-	pods        map[string]int // how many pods of workloads each node runs
-	tightRoom   int            // how many pods a node takes if the plan implies that nodes are full; otherwise 0
-	fullestNode int            // how many the fullest node runs
+	pods        map[string]int    // how many pods of workloads each node runs
+	autoscaler  *draft.Autoscaler // nil: the timeline adds the nodes
+	tightRoom   int               // how many pods a node takes if the plan implies that nodes are full; otherwise 0
+	fullestNode int               // how many the fullest node runs
 	daemons     map[kubeworkload.Owner][]*corev1.Pod
 }
+
+func repels(t corev1.Taint) bool { return t.Effect != corev1.TaintEffectPreferNoSchedule }
 
 func (s *capture) readNodes() {
 	byKey := map[poolKey]*pool{}
 	for i := range s.Nodes {
 		n := &s.Nodes[i]
-		if n.Spec.Unschedulable || slices.ContainsFunc(n.Spec.Taints, func(t corev1.Taint) bool { return t.Effect != corev1.TaintEffectPreferNoSchedule }) {
+		if n.Spec.Unschedulable || s.Pool == nil && slices.ContainsFunc(n.Spec.Taints, repels) {
 			s.unusableNodes = append(s.unusableNodes, n)
 			continue
 		}
@@ -66,6 +69,9 @@ func (s *capture) readNodes() {
 		key := poolKey{
 			label: label, machine: n.Labels[corev1.LabelInstanceTypeStable], egress: egress,
 			runtime: n.Status.NodeInfo.ContainerRuntimeVersion, room: n.Status.Allocatable.Pods().Value(),
+		}
+		if s.Pool != nil { // its autoscaler chooses the machines
+			key.label, key.machine = s.Pool.Name, ""
 		}
 		p := byKey[key]
 		if p == nil {
@@ -98,7 +104,7 @@ func (s *capture) readNodes() {
 func (s *capture) draftPools() (pools []draft.NodePool) {
 	var guessed []string // pools whose kubelets were not read
 	for _, pool := range s.pools {
-		drafted := draft.NodePool{Name: pool.name, Nodes: len(pool.nodes), Egress: pool.egressName}
+		drafted := draft.NodePool{Name: pool.name, Nodes: len(pool.nodes), Egress: pool.egressName, Autoscaler: pool.autoscaler}
 		if len(pool.zones) > 0 {
 			drafted.Zones = sets.List(pool.zones)
 		}
@@ -133,6 +139,9 @@ func (s *capture) draftPools() (pools []draft.NodePool) {
 		Message: "The kubelet configuration of %s was not readable, so the defaults of Kubernetes or of the provider are assumed.",
 		Action:  "Set `kubelet` in the scenario's `nodePools`.",
 	})
+	if s.hasAutoscaler() {
+		return pools
+	}
 	s.assume(scenario.Assumption{
 		Code: "NodeAutoscaler", Weight: scenario.Assumed,
 		Message: "Nodes are spread evenly over their zones, and no autoscaler adds any for pods that do not fit.",
@@ -140,6 +149,8 @@ func (s *capture) draftPools() (pools []draft.NodePool) {
 	})
 	return pools
 }
+
+func (s *capture) hasAutoscaler() bool { return len(s.pools) > 0 && s.pools[0].autoscaler != nil }
 
 // providerOf returns the managed service whose kubelet defaults a node has, or nothing. AKS pulls in parallel from 1.31 on.
 func providerOf(n *corev1.Node) scenario.Provider {

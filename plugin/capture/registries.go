@@ -130,6 +130,11 @@ func (s *capture) draftRegistries() (all []draft.Registry) {
 			leftOut = append(leftOut, name+": "+setting)
 		}
 		limiters := append(limit.limiters, s.shareOf(host, limit)...)
+		if s.Pool != nil && limit.basis == probedLimit && len(limiters) > 0 {
+			limiters[0] = s.withSpentQuota(host, limiters[0])
+		} else if s.Pool != nil && limit.basis == declaredLimit {
+			limiters[0] = s.withCountedQuota(host, limiters[0])
+		}
 		all = append(all, draft.Registry{Name: name, Host: s.names.host(host), RTT: &draft.Constant{Constant: roundTrip}, Limiters: limiters})
 	}
 	for _, text := range slices.Sorted(maps.Keys(published)) {
@@ -147,9 +152,13 @@ func (s *capture) draftRegistries() (all []draft.Registry) {
 		Code: "NoRateLimit", Weight: scenario.Assumed, Objects: unlimited, Action: declareLimit,
 		Message: "No rate limit is assumed for %s, because no PullBudget gives one.",
 	})
+	atStart := "a full quota at the start"
+	if s.Pool != nil {
+		atStart = "the quota that remained at the last probe. The rest returns at once, as late as it can"
+	}
 	s.assumeOf("registry host", scenario.Assumption{
 		Code: "ProbedRateLimits", Weight: scenario.Assumed, Objects: probed,
-		Message: "The probed rate limit of %s is assumed to be a rolling window, with a full quota at the start.",
+		Message: "The probed rate limit of %s is assumed to be a rolling window, with " + atStart + ".",
 	})
 	s.assumeOf("registry host", scenario.Assumption{
 		Code: "MeasuredRateLimits", Weight: scenario.Assumed, Objects: measured, Action: declareLimit,

@@ -1,12 +1,17 @@
 package capture
 
 import (
+	"cmp"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/pullpace/pace/internal/kube/inspect"
+	kubeworkload "github.com/pullpace/pace/internal/kube/workload"
+	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate/scenario"
 )
@@ -21,6 +26,7 @@ func (s *capture) assumeUnread() {
 	}
 	s.assumePendingPods()
 	s.assumeUnusableNodes()
+	s.assumeTaintedPools()
 	partial := sets.New[string]()
 	for _, p := range s.pools {
 		for owner, pods := range p.daemons {
@@ -71,4 +77,40 @@ func (s *capture) assumeUnusableNodes() {
 		Message: "The scenario leaves out %s, and the pods there.",
 		Action:  "Add such nodes to the scenario's `nodePools`, and their pods to `workloads`.",
 	})
+}
+
+// assumeTaintedPools names the dedicated pools whose workloads would grow with the cluster. A scale-up may well be about those.
+func (s *capture) assumeTaintedPools() {
+	if !s.plan.grows() || s.plan.RollOut || s.plan.ReplaceNodes { // the nodes of those events are not counted anyway
+		return
+	}
+	poolOf := map[string]string{}
+	for _, n := range s.unusableNodes {
+		if !n.Spec.Unschedulable && !inspect.InControlPlane(n) && slices.ContainsFunc(inspect.TemplateOfNode(n).Taints, dedicates) {
+			_, name, _ := strings.Cut(cluster.PoolOfNode(n), "=")
+			poolOf[n.Name] = cmp.Or(name, "nodes without a pool label")
+		}
+	}
+	pools := sets.New[string]()
+	for i := range s.Pods {
+		p := &s.Pods[i]
+		if poolOf[p.Spec.NodeName] == "" || inspect.Finished(p) {
+			continue
+		}
+		// A pod there shows that the pool is in use, even if it is the only one of its workload.
+		w := &workload{owner: kubeworkload.OwnerOf(p), sample: p}
+		if w.owner.Kind != daemonSetKind && w.owner.Namespace != metav1.NamespaceSystem && s.whySingleton(w) == "" {
+			pools.Insert(poolOf[p.Spec.NodeName])
+		}
+	}
+	s.assumeOfPrivate("tainted node pool", scenario.Assumption{
+		Code: "TaintedPools", Weight: scenario.NotCounted, Objects: sets.List(pools),
+		Message: "The pulls of %s are not counted, because only nodes without taints grow here.",
+		Action:  "To grow such a pool, run `plan nodepool/NAME --grow-to N`. If it keeps its size, add --accept TaintedPools.",
+	})
+}
+
+// dedicates reports whether a taint reserves a node for some pods. Those of conditions and of autoscalers go again.
+func dedicates(t corev1.Taint) bool {
+	return repels(t) && !strings.HasPrefix(t.Key, "node.kubernetes.io/") && !strings.HasPrefix(t.Key, "karpenter.sh/") && t.Key != "ToBeDeletedByClusterAutoscaler"
 }

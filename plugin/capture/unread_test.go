@@ -62,9 +62,12 @@ func TestWhatALiveScenarioLacksIsNamed(t *testing.T) {
 		notCounted string
 	}{
 		"a control plane and a pending replica": {edit: func(*capture.Cluster) {}, plan: capture.Plan{ReplaceNodes: true}},
-		"a tainted worker in a scale-up":        {edit: taint, plan: capture.Plan{GrowBy: 2}},
-		"a tainted worker in a replacement":     {taint, capture.Plan{ReplaceNodes: true}, "TaintedNodes"},
-		"forbidden CronJobs":                    {func(c *capture.Cluster) { c.UnreadWorkloads = []string{"CronJobs."} }, capture.Plan{}, "UnreadWorkloads"},
+		"a tainted worker in a scale-up":        {taint, capture.Plan{GrowBy: 2}, "TaintedPools"},
+		"a worker that is not ready in a scale-up": {edit: func(c *capture.Cluster) {
+			c.Nodes[3].Spec.Taints = []corev1.Taint{{Key: corev1.TaintNodeNotReady, Effect: corev1.TaintEffectNoSchedule}}
+		}, plan: capture.Plan{GrowBy: 2}},
+		"a tainted worker in a replacement": {taint, capture.Plan{ReplaceNodes: true}, "TaintedNodes"},
+		"forbidden CronJobs":                {func(c *capture.Cluster) { c.UnreadWorkloads = []string{"CronJobs."} }, capture.Plan{}, "UnreadWorkloads"},
 		"a workload without a node": {func(c *capture.Cluster) {
 			c.Pods = append(c.Pods, pod("shop", "new-1", "", replicaSet("new"), "acme/new:1"))
 		}, capture.Plan{}, "UnscheduledWorkloads"},

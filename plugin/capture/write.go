@@ -11,6 +11,7 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/plugin/internal/draft"
 	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/simulate/report"
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
@@ -107,7 +108,7 @@ func (s *capture) draftImages(unsized scenario.Size, multiArch bool) (images []d
 	return images
 }
 
-// draftPolicies returns a run without Pace, and one with the PacePolicy and the PullBudgets.
+// draftPolicies returns a run without Pace, one with the PacePolicy and the PullBudgets, and one with the plan's candidate.
 func (s *capture) draftPolicies() []draft.Policy {
 	pace := &draft.Pace{Policy: &v1alpha1.PacePolicySpec{}, Budgets: map[string]v1alpha1.PullBudgetSpec{}}
 	if len(s.Policies) > 0 {
@@ -122,7 +123,11 @@ func (s *capture) draftPolicies() []draft.Policy {
 			pace.Budgets[s.names.registry(host)] = s.budget(budgets[0].Spec)
 		}
 	}
-	return []draft.Policy{{Name: "none", Unpaced: &draft.Empty{}}, {Name: "pace", Pace: pace}}
+	policies := []draft.Policy{{Name: "none", Unpaced: &draft.Empty{}}, {Name: "pace", Pace: pace}}
+	if candidate := s.plan.Candidate; candidate != nil {
+		policies = append(policies, draft.Policy{Name: report.CandidateName, Pace: &draft.Pace{Policy: new(s.policy(candidate.Spec)), Budgets: pace.Budgets}})
+	}
+	return policies
 }
 
 // policy returns the part of a PacePolicy that a scenario supports. It has no labels and no PriorityClasses.

@@ -57,6 +57,7 @@ func PlanPage(w io.Writer, plan Plan, st Style) error {
 	for i, a := range missing {
 		p.assumption(a, st.Wide || i == 0)
 	}
+	p.testedPolicy(plan.Policy)
 	p.unabridgedField("do first", plan.DoFirst)
 	if plan.DoFirstCommand != "" {
 		p.commandField("", "%s", plan.DoFirstCommand)
@@ -72,13 +73,14 @@ func PlanPage(w io.Writer, plan Plan, st Style) error {
 		p.field("or accept", "If you know that something starts no pods, name it with --accept.")
 	}
 	p.declaration(plan.Declaration)
+	p.betterPolicy(plan.BetterPolicy)
 	p.unabridgedField("kubelets", strings.Join(plan.Kubelets, " "))
 	p.unabridgedField("downtime", strings.Join(plan.AgainstDowntime, " "))
 	p.unabridgedField("event", plan.Event+".")
 	p.unabridgedField("causes", strings.TrimPrefix(plan.Origins, "Causes of "))
 	p.unabridgedField("waits", plan.Limit)
 	p.unabridgedField("uncertain", strings.TrimPrefix(plan.Uncertainty, "Uncertain: "))
-	if choices := plan.Result.Choices(); st.Wide || hasRecommendation(choices) || plan.Declaration != nil {
+	if choices := plan.Result.Choices(); st.Wide || hasRecommendation(choices) || plan.Declaration != nil || plan.Policy != nil {
 		mark := cmp.Or(when(plan.Result.FailsForLostImages(), " (do next)"), doFirst)
 		p.section(remedyTable(Where(choices, func(c report.Choice) bool { return st.Wide || !c.Minor }), mark, false))
 	}
@@ -179,6 +181,26 @@ func (p *page) declaration(d *report.Declaration) {
 		for line := range strings.Lines(b.Manifest) {
 			p.commandField("", "%s", strings.TrimSuffix(line, "\n"))
 		}
+	}
+}
+
+// testedPolicy adds the result for the policy of --policy, if there is one.
+func (p *page) testedPolicy(t *report.TestedPolicy) {
+	if t == nil {
+		return
+	}
+	p.unabridgedField("policy", t.Summary)
+	p.unabridgedField("", strings.Join(t.Cautions, " "))
+	if t.Command != "" {
+		p.commandField("apply", "%s", t.Command)
+	}
+}
+
+// betterPolicy adds the advice to patch the policy, if there is any.
+func (p *page) betterPolicy(b *report.BetterPolicy) {
+	if b != nil {
+		p.unabridgedField("tune", b.Summary)
+		p.commandField("", "%s", b.Command)
 	}
 }
 

@@ -64,6 +64,10 @@ func SimulationPage(w io.Writer, s Simulation, st Style) error {
 		p.blank()
 		p.declaration(d)
 	}
+	if better := s.BetterPolicy(); better != nil {
+		p.blank()
+		p.betterPolicy(better)
+	}
 	compared := s.remedies(p)
 	if st.Wide || !compared {
 		p.blank()

@@ -76,13 +76,20 @@ func goalsMet(goals []report.Goal, policy string) painted {
 // SolutionPage shows the answer first, then every value that was tried.
 func SolutionPage(w io.Writer, s Solution, st Style) error {
 	p, every := page{style: st}, cmp.Or(when(s.Replications != 1, fmt.Sprintf("each of %d runs", s.Replications)), "one run")
-	if s.Answer == "" {
+	if s.Answer == "" && s.Largest {
+		p.line("%s: %s", s.Scenario, painted{"even the smallest value of " + s.Path + " misses the goal", bad})
+	} else if s.Answer == "" {
 		p.line("%s: %s", s.Scenario, painted{"no value of " + s.Path + " up to " + s.Most + " meets the goal", bad})
 	} else {
 		p.line("%s: %s = %s", s.Scenario, s.Path, painted{s.Answer, good})
 	}
-	p.field("smallest", "value of %s%s with which policy %s meets %s, in %s with seed %d", s.Path, when(s.Now != "", " (now "+s.Now+")"), s.Policy, s.Goal, every, s.Seed)
-	if !s.Monotone {
+	p.field(cmp.Or(when(s.Largest, "largest"), "smallest"), "value of %s%s with which policy %s meets %s, in %s with seed %d", s.Path, when(s.Now != "", " (now "+s.Now+")"), s.Policy, s.Goal, every, s.Seed)
+	switch {
+	case s.Largest && s.Answer == s.Most:
+		p.field("note", "the search ends at this value, so larger ones may also meet the goal")
+	case s.Largest && !s.Monotone:
+		p.field("note", "%s", painted{"a larger value is not always worse: the goal is missed at " + strings.Join(s.Odd, ", met at "), warn})
+	case !s.Monotone:
 		p.field("note", "%s", painted{"a larger value is not always better: the goal is met at " + strings.Join(s.Odd, ", missed at ") + "; smaller values than the answer may also meet the goal", warn})
 	}
 	p.blank()

@@ -1,6 +1,7 @@
 package model
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -86,6 +87,9 @@ func addRegistry(w *World, s *scenario.Registry) {
 			account, err := limiter.New(l.config)
 			if err != nil {
 				panic("model: a scenario that was not validated: " + err.Error())
+			}
+			if spec.Spent > 0 {
+				account.Charge(kernel.Time(cmp.Or(spec.SpentFor, spec.Window)-spec.Window), spec.Spent)
 			}
 			l.accounts = append(l.accounts, account)
 		}

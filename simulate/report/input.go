@@ -1,6 +1,9 @@
 package report
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
 
 // Input accounts for the manifests that `plan` has read. Each object is in exactly one of the lists, and so is each file or
 // directory that gave no object of its own.
@@ -40,14 +43,27 @@ type Coverage struct {
 	Workloads int
 	// Input names the paths that were read, or the cluster.
 	Input string
+	// Grown has the node pools of a cluster that get more nodes.
+	Grown []string
 }
+
+const maxNamedPools = 5
 
 // sentence is empty without a Coverage.
 func (c *Coverage) sentence() string {
 	if c == nil || c.Workloads == 0 {
 		return ""
 	}
-	return "This covers " + countOf(int64(c.Workloads), "workload") + " from " + c.Input + "."
+	text := "This covers " + countOf(int64(c.Workloads), "workload") + " from " + c.Input
+	switch grown := len(c.Grown); {
+	case grown == 1:
+		text += ", whose node pool " + c.Grown[0] + " grows"
+	case grown > maxNamedPools:
+		text += ", whose " + countOf(int64(grown), "node pool") + " grow"
+	case grown > 1:
+		text += ", whose node pools " + strings.Join(c.Grown[:grown-1], ", ") + " and " + c.Grown[grown-1] + " grow"
+	}
+	return text + "."
 }
 
 // The codes of the assumptions that narrow the question.

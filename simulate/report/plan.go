@@ -36,6 +36,10 @@ type Plan struct {
 	DoFirstCommand string `json:"doFirstCommand,omitempty"`
 	// Declaration is the advice to declare rate limits that registries do not report. It is absent unless that helps.
 	Declaration *Declaration `json:"declaration,omitempty"`
+	// Policy is the result for the PacePolicy of --policy. It is absent without that flag.
+	Policy *TestedPolicy `json:"policy,omitempty"`
+	// BetterPolicy is the advice to change a setting of the policy in force. It is absent unless one of those that were tried is clearly better.
+	BetterPolicy *BetterPolicy `json:"betterPolicy,omitempty"`
 	// Kubelets says in sentences where the kubelets' own limits reject or queue pulls, and what to do. It is absent if they do not.
 	Kubelets []string `json:"kubelets,omitempty"`
 	// AcceptCommand is a shell command that gives a verdict without the pods that fit on no node. It is absent unless only these
@@ -83,6 +87,8 @@ type Remedy struct {
 	Action string `json:"action,omitempty"`
 	// Recommended is true for the remedy to set up first.
 	Recommended bool `json:"recommended"`
+	// Pulls counts successful pulls of images that were not cached on the node, from all registries.
+	Pulls int64 `json:"pulls"`
 	// ThrottledPulls counts the kubelets' pull attempts that failed with a 429.
 	ThrottledPulls int64 `json:"throttledPulls"`
 	// LongestWaitSeconds is the longest time that a pod took to become Ready, or null if a pod was still waiting at the end.
@@ -110,6 +116,8 @@ func (r Result) Plan() Plan {
 		PullFirst:       r.Main().downtimes().protections(),
 		DoFirst:         r.doFirst(),
 		Declaration:     r.Declaration(),
+		Policy:          r.testedPolicy(),
+		BetterPolicy:    r.BetterPolicy(),
 		Kubelets:        r.schedulable().kubelets(),
 		AgainstDowntime: a.AgainstDowntime,
 		Missing:         r.Missing(),
@@ -138,6 +146,7 @@ func (r Result) Plan() Plan {
 			Name:               c.Name,
 			Action:             c.Run.Action,
 			Recommended:        c.Recommended,
+			Pulls:              c.Run.Pulls,
 			ThrottledPulls:     c.Run.ThrottledAttempts,
 			LongestWaitSeconds: c.Run.PodReadySeconds.Max,
 			MeanWaitSeconds:    c.Run.PodReadySeconds.Mean,

@@ -105,6 +105,8 @@ func (r Result) bestRemedy() string {
 	switch {
 	case best.Option == "":
 		action = "use " + r.displayName(best)
+	case best.Tuned != nil:
+		action = "use Pace, and " + action
 	case !best.Alone:
 		action += ", together with " + r.displayName(best)
 	}
@@ -177,7 +179,7 @@ func (r Result) Choices() (all []Choice) {
 		c := Choice{Name: r.runName(p), Run: p, Downtime: r.downtimeFigure(p), Recommended: found && p.Name == best.Name}
 		helps := p.Name == cure.Name || p.Alone && (r.isWorthIt(p, base) || byDowntime(p, base) < 0)
 		// A declared limit is shown even if it does not help, because people would otherwise try it.
-		c.Minor = p.Option != "" && !c.Recommended && !helps && p.ParallelSetting == "" && len(p.Declares) == 0
+		c.Minor = p.Option != "" && !c.Recommended && !helps && p.ParallelSetting == "" && len(p.Declares) == 0 && p.Tuned == nil
 		all = append(all, c)
 	}
 	return all
@@ -239,7 +241,11 @@ func (r Result) uncertainty() string {
 			text += "if " + condition + ", "
 		}
 		clause, _ := r.timing(d.Otherwise, byLongestWait)
-		text += clause + " with " + cmp.Or(d.Assumed.Option, "no remedy")
+		remedy := "no remedy"
+		if d.Assumed.Paced {
+			remedy = r.displayName(d.Assumed)
+		}
+		text += clause + " with " + cmp.Or(d.Assumed.Option, remedy)
 	}
 	if text == "" {
 		return ""

@@ -69,6 +69,9 @@ type Result struct {
 	PreloadedImages []NodeOnlyImage `json:"-"`
 	// Readings compares the result with another reading of its input. Only `plan` knows one.
 	Readings *Readings `json:"-"`
+	// Candidate says how the policy of `plan --policy` would apply, and InForce names the policy that it is compared with.
+	Candidate *TestedPolicy `json:"-"`
+	InForce   string        `json:"-"`
 	// Coverage says what `plan` has read. It is nil for a scenario.
 	Coverage *Coverage `json:"-"`
 	// Date is when the result was computed. The page shows it, unless it is zero.
@@ -89,6 +92,8 @@ type Policy struct {
 	LiftsLimit bool `json:"-"`
 	// Declares has the PullBudgets that the run adds to the scenario, if it is the remedy with declared limits.
 	Declares []PullBudget `json:"-"`
+	// Tuned has the patch of the run, if it is the remedy with a better policy.
+	Tuned *BetterPolicy `json:"-"`
 	// ParallelSetting is the kubelet configuration of the run, if it is the remedy with parallel pulls.
 	ParallelSetting string `json:"-"`
 	// Unschedulable means that some pods never got a node, and that no other pod was still waiting at the end.

@@ -147,6 +147,9 @@ func needed(n int64, unit string) string {
 }
 
 func (q Quota) others() string {
+	if q.Spent > 0 {
+		return " together with the " + Grouped(q.Spent) + " already spent"
+	}
 	if q.Shared {
 		return " together with other clients"
 	}

@@ -96,6 +96,8 @@ type Quota struct {
 	// Needed is the most that the event needs within one window, from one egress IP or account. It includes what other clients
 	// use.
 	Needed int64 `json:"needed"`
+	// Spent is the part of the quota that is already used when the event begins. Needed includes it until it returns.
+	Spent int64 `json:"spent,omitempty"`
 	// Allowed is the quota of one window, or the burst of a token bucket.
 	Allowed int64 `json:"allowed"`
 	// WindowSeconds is the window, or the time in which a token bucket refills. It is 0 for a limit on concurrent requests.

@@ -193,6 +193,12 @@ type Story struct {
 	YAML []byte
 }
 
+// BuiltInYAML returns the file of a built-in scenario, or nil if none has that name.
+func BuiltInYAML(name string) []byte {
+	data, _ := builtinFiles.ReadFile("builtin/" + name + ".yaml") // it refuses paths with dots and slashes at their ends
+	return data
+}
+
 // BuiltIn returns the built-in scenarios, sorted by name.
 func BuiltIn() ([]Story, error) {
 	entries, _ := builtinFiles.ReadDir("builtin") // this cannot fail: the files are part of the program

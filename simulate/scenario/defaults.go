@@ -80,7 +80,7 @@ func Defaults() []Default {
 		{Field: "mirrors[].egress", Value: DefaultEgress, Source: sourceScenario},
 		{Field: "nodePools[].egress", Value: DefaultEgress, Source: "scenario: one address"},
 		{Field: "nodePools[].nic", Value: "5Gbps", Source: sourceAssumed, If: ifNoBandwidth},
-		{Field: "nodePools[].podsPerNode", Value: "110", Source: sourceKubelet + ", maxPods"},
+		{Field: "nodePools[].podsPerNode", Value: strconv.Itoa(MaxPods), Source: sourceKubelet + ", maxPods"},
 		{Field: "nodePools[].kubelet.serializeImagePulls", Value: "false", Source: "Amazon EKS AMI, nodeadm; Bottlerocket on AWS", If: "provider is EKS"},
 		{Field: "nodePools[].kubelet.serializeImagePulls", Value: "false", Source: "AKS, from Kubernetes 1.31", If: "provider is AKS"},
 		{Field: "nodePools[].kubelet.serializeImagePulls", Value: "true", Source: sourceKubelet, If: "maxParallelImagePulls is not above 1"},

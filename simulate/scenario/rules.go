@@ -58,6 +58,8 @@ func (f *Failures) check(d *decoder, path string) {
 func (l *Limiter) check(d *decoder, path string) {
 	d.require(l.Rate.Units <= maxUnits, path+".rate", "is %d at a time, want at most %d", l.Rate.Units, maxUnits)
 	d.require(l.Window == 0 || l.Phase < l.Window, path+".phase", "is %v, want less than the window of %v", l.Phase, l.Window)
+	d.require(l.Spent == 0 || l.Spent <= l.Config().Limit, path+".spent", "is %d, want at most the whole quota of %d", l.Spent, l.Config().Limit)
+	d.require(l.SpentFor == 0 || l.SpentFor <= l.Window, path+".spentFor", "is %v, want at most the window of %v", l.SpentFor, l.Window)
 	if !d.broken[path] {
 		_, err := limiter.New(l.Config())
 		d.require(err == nil, path, "%v", err)

@@ -155,7 +155,7 @@ type Registry struct {
 	// equivalent.
 	Host string `json:"host"`
 	// Limiters lists the registry's rate limits. A request is served and uses quota only if all of these rate limits allow
-	// it. Every quota is full at the start.
+	// it. Every quota is full at the start, unless it has `spent`.
 	Limiters []Limiter `json:"limiters,omitempty" want:"0..100"`
 	// RTT is the round-trip time. The simulator draws a new round-trip time for every HTTP request, including requests to
 	// the token service.
@@ -278,6 +278,10 @@ type Limiter struct {
 	// Phase is the time from the start of the run to the first window boundary of a FixedWindow or SlidingCounter. With
 	// 0s, a window begins exactly when the run starts.
 	Phase time.Duration `json:"phase,omitempty" for:"FixedWindow, SlidingCounter"`
+	// Spent is the part of the quota that is already used at the start, in each account.
+	Spent int64 `json:"spent,omitempty" want:"0..1000000000" for:"RollingLog, FixedWindow, SlidingCounter, TokenBucket"`
+	// SpentFor is the time from the start until the spent quota returns. Defaults to the whole window.
+	SpentFor time.Duration `json:"spentFor,omitempty" for:"RollingLog"`
 	// CountsDenied makes throttled requests use quota too.
 	CountsDenied bool `json:"countsDenied,omitempty"`
 	// Headers makes the registry report the rate limit and the remaining quota in its response headers.

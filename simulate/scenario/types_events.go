@@ -11,6 +11,9 @@ import (
 type Entry struct {
 	// At is when the event happens, counted from the start of the run.
 	At time.Duration `json:"at"`
+	// Over spreads the event evenly over this duration. Replicas and nodes then change in up to 60 steps. For the other events
+	// of a workload with a count, its members begin one after the other.
+	Over time.Duration `json:"over,omitempty" want:"0..8784h"`
 	// Scale changes the number of replicas of a workload.
 	Scale *Scale `json:"scale,omitempty"`
 	// SetImage starts a rollout of a workload to another image.

@@ -22,7 +22,8 @@ type NodePool struct {
 	Labels map[string]Names `json:"labels,omitempty"`
 	// NIC is the network bandwidth of each node. 0 means unlimited.
 	NIC Bandwidth `json:"nic,omitempty"`
-	// PodsPerNode is the number of pods that fit on a node, not counting DaemonSet pods.
+	// PodsPerNode is the number of pods that fit on a node, not counting DaemonSet pods. If the only pool gets more nodes once
+	// workloads scale up, and nothing else happens, the default is one pod more than a node's share, as in `plan`.
 	PodsPerNode int `json:"podsPerNode,omitempty" want:"1..10000"`
 	// Cold makes the nodes start with empty image caches.
 	Cold bool `json:"cold,omitempty"`

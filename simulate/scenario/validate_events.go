@@ -59,6 +59,10 @@ func (d *decoder) validateTimeline() {
 			d.fillPrePull(itemPath("spec.timeline", i)+".prePull.image", p, next[p.Workload])
 		}
 	}
+	if len(d.errs) == 0 {
+		d.spreadTimeline(order)
+		d.fillCapacity()
+	}
 }
 
 // addDaemonSet notes the pools of a DaemonSet, and returns how many pods it has at the start.

@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"maps"
+	"reflect"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/util/validation"
@@ -26,7 +27,11 @@ func (w *Workload) checkNodeSelector(d *decoder, path string) {
 		full, value := path+"["+key+"]", w.NodeSelector[key]
 		d.checkLabel(full, key, value)
 		isKnown := slices.ContainsFunc(d.NodePools, func(p NodePool) bool { return p.Labels[key] != nil })
-		d.require(isKnown || d.broken["spec.nodePools"], full, "selects nodes, but there is no such label in nodePools[].labels")
+		hint := ""
+		if slices.Contains(d.fieldNames(reflect.TypeFor[Workload]()), key) {
+			hint = "; if the workload's field is meant, indent it less"
+		}
+		d.require(isKnown || d.broken["spec.nodePools"], full, "selects nodes, but there is no such label in nodePools[].labels%s", hint)
 		for i := range d.NodePools {
 			if p := &d.NodePools[i]; w.couldAskFor(p) {
 				d.require(p.Labels[key][0] == value, full, "is %q, but the simulated nodes of pool %q all get its first value, %q: "+

@@ -199,9 +199,9 @@ func TestSpaces(t *testing.T) {
 		t.Error("a space without a whole number was taken")
 	}
 	for now, want := range map[string]Space{
-		"100":  {from: 1, to: 100_000, step: 1},
-		"10/s": {from: 1, to: 1_000_000, step: 0.01, unit: "/s"},
-		"0":    {from: 1, to: 1000, step: 1},
+		"100":  {from: 1, to: 100_000, usual: 400, step: 1},
+		"10/s": {from: 1, to: 1_000_000, usual: 4000, step: 0.01, unit: "/s"},
+		"0":    {from: 1, to: 1000, usual: 4, step: 1},
 	} {
 		got, err := Around(now, 0)
 		if err != nil || got != want {
@@ -212,5 +212,45 @@ func TestSpaces(t *testing.T) {
 		if _, err := Around(now, 0); err == nil {
 			t.Errorf("around %q", now)
 		}
+	}
+}
+
+func TestSolveFindsTheLargestIfALargerValueIsWorse(t *testing.T) {
+	t.Parallel()
+	within, _ := NewSpace("2..40", 0)
+	around, _ := Around("40", 0)
+	for name, tc := range map[string]struct {
+		solve func(context.Context, Space, func(context.Context, string) (Try, error)) (Solution, error)
+		space Space
+		most  float64
+		want  string
+	}{
+		"in a range":               {Solve, within, 12, "12"},
+		"only the first":           {Solve, within, 2, "2"},
+		"without a range":          {Solve, around, 12, "12"},
+		"far above the scenario":   {Largest, around, 5000, "5000"},
+		"all values meet the goal": {Largest, within, 100, "40"},
+		"none does":                {Largest, within, 1, ""},
+	} {
+		tries := 0
+		got, err := tc.solve(t.Context(), tc.space, when(&tries, func(v float64) bool { return v <= tc.most }))
+		if err != nil || got.Answer != tc.want || !got.Largest || !got.Monotone || tries > 45 {
+			t.Errorf("%s: %+v, %v after %d tries, want %q", name, got, err, tries, tc.want)
+		}
+	}
+}
+
+func TestAnAnswerStandsIfLargerValuesAreInvalid(t *testing.T) {
+	t.Parallel()
+	space, _ := Around("1", 0)
+	got, err := Solve(t.Context(), space, func(_ context.Context, value string) (Try, error) {
+		hours, _ := strconv.Atoi(value)
+		if hours > 24 {
+			return Try{}, errors.New("beyond the horizon")
+		}
+		return Try{Met: hours >= 7}, nil
+	})
+	if err != nil || got.Answer != "7" {
+		t.Errorf("got %+v, %v, want 7", got, err)
 	}
 }

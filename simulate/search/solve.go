@@ -1,5 +1,5 @@
-// Package search runs a scenario with different values: on a grid, or until it finds the smallest value that meets a
-// goal.
+// Package search runs a scenario with different values: on a grid, or until it finds the smallest or the largest value that
+// meets a goal.
 //
 // The package knows no scenario and runs none. The caller gives it a function that turns a value into figures, with the
 // same random numbers each time.
@@ -35,6 +35,8 @@ type Try struct {
 type Solution struct {
 	// Answer is the smallest value that met the goal, or empty if none did.
 	Answer string `json:"answer,omitempty"`
+	// Largest means that a larger value is worse. Answer is then the largest value that met the goal, and Monotone and Odd are the reverse.
+	Largest bool `json:"largest,omitempty"`
 	// Most is the largest value of the search, for the message that there is no answer.
 	Most string `json:"most"`
 	// Tried has all values that were tried, ascending.
@@ -49,8 +51,11 @@ type Solution struct {
 // Space has the values to search: multiples of a step, with a unit.
 type Space struct {
 	from, to int64 // in steps
-	step     float64
-	unit     string
+	// usual is up to where values are tried to learn whether a larger one is worse, if that is less than to. A search without a
+	// range would otherwise simulate a thousand times the scenario.
+	usual int64
+	step  float64
+	unit  string
 }
 
 var quantity = regexp.MustCompile(`^\s*([0-9]+(?:\.[0-9]+)?)([A-Za-z%]+|/[0-9]*[a-z]+)?\s*$`)
@@ -99,7 +104,9 @@ func Around(now string, step float64) (Space, error) {
 		first = "0.01"
 	}
 	top := strconv.FormatFloat(math.Max(math.Ceil(v*1000), 1000), 'f', -1, 64)
-	return NewSpace(first+m[2]+".."+top+m[2], step)
+	space, err := NewSpace(first+m[2]+".."+top+m[2], step)
+	space.usual = space.to / 250
+	return space, err
 }
 
 // value writes a number of steps as in a scenario.
@@ -108,13 +115,16 @@ func (s Space) value(steps int64) string {
 	return strconv.FormatFloat(float64(steps)*s.step, 'f', len(decimals), 64) + s.unit
 }
 
-// Solve finds the smallest value that meets a goal. It assumes that small values miss the goal and large ones meet it.
-// It doubles the value until the goal is met, and then halves the gap. After that it tries some more values. If a larger
-// one misses the goal, the search starts again above it. try runs one value and sets Actual and Met.
+// Solve finds the value at which a goal begins or ceases to be met. If small values meet the goal and large ones miss it, that is the
+// largest that meets it. Otherwise it is the smallest: Solve doubles the value until the goal is met, and then halves the gap. After that
+// it tries some more values. If a larger one misses the goal, the search starts again above it. try runs one value and sets Actual and Met.
 func Solve(ctx context.Context, space Space, try func(ctx context.Context, value string) (Try, error)) (Solution, error) {
-	s := solver{space: space, seen: map[int64]Try{}, try: func(value string) (Try, error) { return try(ctx, value) }}
+	s := newSolver(ctx, space, try)
+	if s.largerIsWorse() {
+		return s.largest()
+	}
 	for start := space.from; start <= space.to && s.err == nil; {
-		best := s.bisect(start)
+		best := s.first(start, true)
 		s.checkMonotone(best)
 		start = 1
 		for steps, t := range s.seen {
@@ -132,11 +142,49 @@ func Solve(ctx context.Context, space Space, try func(ctx context.Context, value
 	return s.solution(), nil
 }
 
+// Largest is [Solve] for a field of which a larger value is known to be worse.
+func Largest(ctx context.Context, space Space, try func(ctx context.Context, value string) (Try, error)) (Solution, error) {
+	return newSolver(ctx, space, try).largest()
+}
+
+func newSolver(ctx context.Context, space Space, try func(ctx context.Context, value string) (Try, error)) *solver {
+	return &solver{space: space, seen: map[int64]Try{}, stopped: ctx.Err, try: func(value string) (Try, error) { return try(ctx, value) }}
+}
+
+// largerIsWorse reports whether the smallest value meets the goal, and a large one misses it.
+func (s *solver) largerIsWorse() bool {
+	return s.meets(s.space.from) && !s.meets(max(s.space.from, cmp.Or(s.space.usual, s.space.to)))
+}
+
+// largest returns the value before the first that misses the goal.
+func (s *solver) largest() (Solution, error) {
+	s.checkMonotone(s.first(s.space.from, false) - 1)
+	if s.err != nil {
+		return Solution{}, s.err
+	}
+	out := Solution{Largest: true, Monotone: true, Most: s.space.value(s.space.to)}
+	missed := ""
+	for _, steps := range slices.Sorted(maps.Keys(s.seen)) {
+		t := s.seen[steps]
+		switch {
+		case !t.Met:
+			missed = cmp.Or(missed, t.Value)
+		case missed == "":
+			out.Answer = t.Value
+		case out.Monotone:
+			out.Monotone, out.Odd = false, []string{missed, t.Value}
+		}
+		out.Tried = append(out.Tried, t)
+	}
+	return out, nil
+}
+
 type solver struct {
-	space Space
-	try   func(value string) (Try, error)
-	seen  map[int64]Try
-	err   error // the first error ends the search
+	space   Space
+	try     func(value string) (Try, error)
+	seen    map[int64]Try
+	stopped func() error // why the caller has given up, or nil
+	err     error        // the first error ends the search
 }
 
 // meets reports whether a value meets the goal. It tries each value once.
@@ -155,24 +203,24 @@ func (s *solver) meets(steps int64) bool {
 	return t.Met
 }
 
-// bisect returns the smallest number of steps from start on that meets the goal. If none does, it returns one more than
+// first returns the smallest number of steps from start on that meets the goal, or that misses it. If none does, it returns one more than
 // the space has.
-func (s *solver) bisect(start int64) int64 {
-	missed, met := start-1, start
-	for !s.meets(met) {
-		if met == s.space.to {
-			return met + 1
+func (s *solver) first(start int64, met bool) int64 {
+	before, found := start-1, start
+	for s.meets(found) != met && s.err == nil {
+		if found == s.space.to {
+			return found + 1
 		}
-		missed, met = met, min(max(met*2, met+1), s.space.to)
+		before, found = found, min(max(found*2, found+1), s.space.to)
 	}
-	for met-missed > 1 {
-		if middle := missed + (met-missed)/2; s.meets(middle) {
-			met = middle
+	for found-before > 1 {
+		if middle := before + (found-before)/2; s.meets(middle) == met {
+			found = middle
 		} else {
-			missed = middle
+			before = middle
 		}
 	}
-	return met
+	return found
 }
 
 // extraTries is how many more values are tried on each side of an answer: below it at equal distances, above it by
@@ -180,11 +228,17 @@ func (s *solver) bisect(start int64) int64 {
 const extraTries = 3
 
 func (s *solver) checkMonotone(best int64) {
+	if s.err != nil {
+		return
+	}
 	below := best - s.space.from
 	for i := int64(1); i <= extraTries; i++ {
 		for _, steps := range []int64{s.space.from + below*i/(extraTries+1), max(best, 1) << i} {
 			if steps >= s.space.from && steps <= s.space.to {
 				s.meets(steps)
+			}
+			if s.stopped() == nil {
+				s.err = nil // the scenario may not allow so large a value, and the answer stands without it
 			}
 		}
 	}

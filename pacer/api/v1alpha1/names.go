@@ -14,6 +14,8 @@ const (
 
 	// Namespace is where Pace runs.
 	Namespace = "pullpace-system"
+	// DefaultPolicyName is the name of the PacePolicy that an installation creates.
+	DefaultPolicyName = "default"
 	// FieldManager is the owner of every field that Pace writes.
 	FieldManager = "pullpace"
 	// Heartbeat is the Lease that the controller renews after each complete turn.

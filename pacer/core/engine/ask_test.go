@@ -187,6 +187,9 @@ func TestQuestionsLeaveEveryFieldAsItIs(t *testing.T) {
 }
 
 func fillCaches(c *cluster) {
+	for f := range groupFilters {
+		c.groupsThatAre(f)
+	}
 	for _, r := range c.sortedRevisions() {
 		r.runningPods()
 	}
@@ -210,6 +213,9 @@ func dump(v reflect.Value, seen map[uintptr]bool) string {
 		seen[v.Pointer()] = true
 		return dump(v.Elem(), seen)
 	case reflect.Struct:
+		if v.Type() == reflect.TypeFor[slotIndex]() || v.Type() == reflect.TypeFor[starvationIndex]() {
+			return "" // these caches follow the time of each question; see TestIndexesAgreeWithAFullScan
+		}
 		for i := range v.NumField() {
 			parts = append(parts, v.Type().Field(i).Name+": "+dump(v.Field(i), seen))
 		}

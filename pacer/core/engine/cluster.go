@@ -172,14 +172,21 @@ func (c *cluster) topologyOf(g *group) topology {
 	return t
 }
 
-func byGroupID(a, b *group) int { return cmp.Compare(a.ID, b.ID) }
-
 // sortedGroups returns the groups sorted by id. Callers must not change the slice.
 func (c *cluster) sortedGroups() []*group {
 	if c.groupList == nil {
 		c.groupList = slices.SortedFunc(maps.Values(c.groups), byGroupID)
 	}
 	return c.groupList
+}
+
+// groupsThatAre returns the groups that pass a filter, sorted by id. Callers must not change the slice.
+func (c *cluster) groupsThatAre(f groupFilter) []*group {
+	c.groupIndex[f] = slices.DeleteFunc(c.groupIndex[f], func(g *group) bool {
+		g.indexed[f] = f.passes(g)
+		return !g.indexed[f]
+	})
+	return c.groupIndex[f]
 }
 
 func (c *cluster) joinRevision(g *group) {

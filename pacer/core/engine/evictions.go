@@ -125,9 +125,6 @@ func (x evictionPlanner) moveToCachedImages() {
 	}
 }
 
-// stallSearch is when the pods that wait for a slow registry were last searched in vain, and when they are next.
-type stallSearch struct{ at, next time.Time }
-
 // searchesStalledPods reports whether a registry does not keep up, and this turn looks at the pods that wait for it.
 func (t *turn) searchesStalledPods() bool {
 	last := t.cluster.stallSearch

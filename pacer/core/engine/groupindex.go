@@ -1,21 +1,12 @@
 package engine
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
 // Most groups of a large cluster have nothing to decide. A scheduling cycle therefore reads them from indexes, so that its cost does not
 // grow with those that run or only download.
-
-// groupFilter names an index of groups.
-type groupFilter int
-
-const (
-	withoutNodes groupFilter = iota // some of their pods are held, or have no node yet
-	pulling                         // some have a node, and lack an image
-	failing                         // some have failed to pull
-	mayGrow                         // they know the room in a pool that an autoscaler serves
-	rollingOut                      // they have pods to come, or images to roll back to
-	groupFilters
-)
 
 func (f groupFilter) passes(g *group) bool {
 	switch f {
@@ -30,10 +21,6 @@ func (f groupFilter) passes(g *group) bool {
 	}
 	return g.More > 0 || len(g.Back) > 0
 }
-
-// groupIndex has the groups that pass each filter, sorted by id. Groups that no longer pass stay until the next read, because every
-// event takes a pod out of its group and puts it back.
-type groupIndex [groupFilters][]*group
 
 // note adds a group to the indexes whose filter it has come to pass.
 func (x *groupIndex) note(g *group) {
@@ -55,11 +42,4 @@ func (x *groupIndex) remove(g *group) {
 	}
 }
 
-// groupsThatAre returns the groups that pass a filter, sorted by id. Callers must not change the slice.
-func (c *cluster) groupsThatAre(f groupFilter) []*group {
-	c.groupIndex[f] = slices.DeleteFunc(c.groupIndex[f], func(g *group) bool {
-		g.indexed[f] = f.passes(g)
-		return !g.indexed[f]
-	})
-	return c.groupIndex[f]
-}
+func byGroupID(a, b *group) int { return cmp.Compare(a.ID, b.ID) }

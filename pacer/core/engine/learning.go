@@ -111,21 +111,6 @@ func (c *cluster) learnFromTransfer(now time.Time, running *pull, p *pod, seen P
 	a.learner.Transferred(now, t, c.manyPulls())
 }
 
-// findStall reports whether the pulls of an account show that the registry does not keep up. If they do not, lookAt is when they
-// may without a further event, or zero.
-func (c *cluster) findStall(now time.Time, a *account) (stall learner.Stall, found bool, lookAt time.Time) {
-	many := c.manyPulls()
-	if !a.learns(now) {
-		return stall, false, lookAt
-	}
-	var starved []learner.Transfer
-	if a.pullingNodes >= many {
-		starved, lookAt = c.starvedTransfers(now, a)
-	}
-	stall, found = a.learner.Stall(now, starved, a.pullingNodes, many)
-	return stall, found, lookAt
-}
-
 // stalls reports whether pulls of an account have stalled just now.
 func (a *account) stalls(now time.Time) bool {
 	limit := a.learnedLimit(now)

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/deadline"
 	"github.com/pullpace/pace/pacer/core/engine/internal/bitset"
 	"github.com/pullpace/pace/pacer/core/engine/internal/learner"
 	"github.com/pullpace/pace/pacer/core/engine/internal/ref"
@@ -380,3 +381,46 @@ type imageAccount struct {
 type markedRelease struct {
 	released, kept int
 }
+
+// groupFilter names an index of groups.
+type groupFilter int
+
+const (
+	withoutNodes groupFilter = iota // some of their pods are held, or have no node yet
+	pulling                         // some have a node, and lack an image
+	failing                         // some have failed to pull
+	mayGrow                         // they know the room in a pool that an autoscaler serves
+	expecting                       // they have pods to come, or images to roll back to
+	groupFilters
+)
+
+// groupIndex has the groups that pass each filter, sorted by id. Groups that no longer pass stay until the next read, because every
+// event takes a pod out of its group and puts it back.
+type groupIndex [groupFilters][]*group
+
+// slotIndex counts the pulls of an account that take a slot.
+type slotIndex struct {
+	rule   slotRule
+	asOf   stamp.Time
+	due    deadline.Queue[stamp.Time] // by node index
+	onNode []int
+	total  int
+}
+
+// slotRule says which pulls take a slot.
+type slotRule struct {
+	countsFor time.Duration // see [pull.takesSlot]
+	// onlyFor and strain are those of the learned limit, if it applies to one namespace.
+	onlyFor string
+	strain  feedback.Strain
+}
+
+// starvationIndex has the nodes whose running pull from an account is starved.
+type starvationIndex struct {
+	asOf  stamp.Time
+	due   deadline.Queue[stamp.Time] // the other nodes with a running pull, by when it will be starved
+	since deadline.Queue[stamp.Time] // the starved ones, by when their pull began to run
+}
+
+// stallSearch is when the pods that wait for a slow registry were last searched in vain, and when they are next.
+type stallSearch struct{ at, next time.Time }

@@ -80,7 +80,7 @@ func (p *placer) unitsToCome(a *accountState) core.Units {
 		}
 	}
 	var charges []charge
-	for _, g := range t.cluster.groupsThatAre(rollingOut) {
+	for _, g := range t.cluster.groupsThatAre(expecting) {
 		if g.More <= 0 || g.Pinned || len(g.held.pods) > 0 {
 			continue
 		}

@@ -3,7 +3,6 @@ package engine
 import (
 	"time"
 
-	"github.com/pullpace/pace/pacer/core/deadline"
 	"github.com/pullpace/pace/pacer/core/engine/internal/learner"
 	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
 	"github.com/pullpace/pace/pacer/core/feedback"
@@ -11,64 +10,6 @@ import (
 
 // Each scheduling cycle asks how many pulls of an account are in flight, and which are starved. Tens of thousands may be under way, so
 // the answers are kept by node. A node is looked at again when its pulls change, or when time alone changes its answer.
-
-// slotIndex counts the pulls of an account that take a slot.
-type slotIndex struct {
-	rule   slotRule
-	asOf   stamp.Time
-	due    deadline.Queue[stamp.Time] // by node index
-	onNode []int
-	total  int
-}
-
-// slotRule says which pulls take a slot.
-type slotRule struct {
-	countsFor time.Duration // see [pull.takesSlot]
-	// onlyFor and strain are those of the learned limit, if it applies to one namespace.
-	onlyFor string
-	strain  feedback.Strain
-}
-
-// starvationIndex has the nodes whose running pull from an account is starved.
-type starvationIndex struct {
-	asOf  stamp.Time
-	due   deadline.Queue[stamp.Time] // the other nodes with a running pull, by when it will be starved
-	since deadline.Queue[stamp.Time] // the starved ones, by when their pull began to run
-}
-
-// touch has a node looked at again for this account.
-func (a *account) touch(node int) {
-	a.slots.due.Set(node, stamp.None)
-	a.starvation.due.Set(node, stamp.None)
-}
-
-// touchPulls notes that the pulls of a node, their pods or their announcements change. n may be nil.
-func (n *node) touchPulls() {
-	if n == nil {
-		return
-	}
-	var last *account
-	for _, p := range n.pulls {
-		if p.key.account != last {
-			last = p.key.account
-			last.touch(n.index)
-		}
-	}
-}
-
-// touchPulls is [node.touchPulls] for the nodes where pods of the group pull.
-func (g *group) touchPulls() {
-	for _, p := range g.bound.pods {
-		p.node.Get().touchPulls()
-	}
-}
-
-// touchAllPulls has all nodes looked at again, because the question has changed or is about an earlier time.
-func (a *account) touchAllPulls(due *deadline.Queue[stamp.Time]) {
-	for _, p := range a.pulls {
-		due.Set(p.key.node.index, stamp.None)
-	}
-}
 
 // pullsOn returns the pulls of all accounts on the node that has an index now.
 func (t *nodeTable) pullsOn(index int) []*pull {
@@ -105,6 +46,21 @@ func (c *cluster) countSlots(now stamp.Time, a *account, rule slotRule) int {
 		x.due.Set(node, changesAt)
 	}
 	return x.total
+}
+
+// findStall reports whether the pulls of an account show that the registry does not keep up. If they do not, lookAt is when they
+// may without a further event, or zero.
+func (c *cluster) findStall(now time.Time, a *account) (stall learner.Stall, found bool, lookAt time.Time) {
+	many := c.manyPulls()
+	if !a.learns(now) {
+		return stall, false, lookAt
+	}
+	var starved []learner.Transfer
+	if a.pullingNodes >= many {
+		starved, lookAt = c.starvedTransfers(now, a)
+	}
+	stall, found = a.learner.Stall(now, starved, a.pullingNodes, many)
+	return stall, found, lookAt
 }
 
 // starvedTransfers returns as many of the starved pulls of an account as its learner asks for, the longest first. nextAt is when the next

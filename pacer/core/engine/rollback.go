@@ -9,7 +9,7 @@ import (
 func (s *snapshot) rollbackNeed() []core.Units {
 	need := make([]core.Units, len(s.accounts))
 	var charges []charge
-	for _, g := range s.cluster.groupsThatAre(rollingOut) {
+	for _, g := range s.cluster.groupsThatAre(expecting) {
 		if len(g.Back) == 0 || g.Lane != LaneNormal {
 			continue
 		}

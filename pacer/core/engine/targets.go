@@ -96,6 +96,51 @@ func (x *targets) find(s *snapshot, g *group, pods int, throttled bitset.Set) {
 	x.plan.Begin(min(g.Follow.MinNodes, placement.FewestNodes))
 }
 
+// listWarm adds the next stripe of warm nodes to the plan. It returns false if all are listed.
+func (x *targets) listWarm() bool {
+	s := x.snapshot
+	w := &x.warm
+	if w.listed == w.stripes {
+		return false
+	}
+	for index := range w.all.Stripe((w.first+w.listed)%w.stripes, w.stripes) {
+		n := s.cluster.nodes.byIndex[index]
+		// Only a nomination brings a pod to a discouraged node: the scheduler weighs the taint higher than a preference.
+		if s.usable(n) && s.takes(n, x.group.Size) > 0 && (x.group.Follow.Nominate || !w.discouraged.Has(index)) {
+			x.addWarm(n, w.discouraged.Has(index) || (w.avoidsLeaving && s.leaves(n)))
+		}
+	}
+	w.listed++
+	x.plan.Unlisted = float64(w.stripes-w.listed) / float64(w.listed)
+	return true
+}
+
+func (x *targets) listAllWarm() {
+	for x.listWarm() {
+	}
+}
+
+// findColdRoom notes the room on the roomiest nodes that would have to pull, on one node for each pod at most. Nodes beyond the sample
+// are taken to be like its last.
+func (x *targets) findColdRoom(pods int) {
+	s := x.snapshot
+	rooms := x.plan.ColdRoom
+	for n := range s.cluster.nodes.roomiest(x.withRoom, x.listed) {
+		if len(rooms) == min(pods, mostDescribed) {
+			break
+		}
+		if room := s.roomOn(x.group, n, 0); room > 0 {
+			rooms = append(rooms, room)
+		}
+	}
+	if len(rooms) == mostDescribed {
+		for range min(pods, x.withRoom.all.Count(x.withRoom.all, x.listed)) - mostDescribed {
+			rooms = append(rooms, rooms[mostDescribed-1])
+		}
+	}
+	x.plan.ColdRoom = rooms
+}
+
 // expectNodes plans for pods that get new nodes. The scheduler counts full zones too, so these must get a node before the pods
 // exceed their skew.
 func (x *targets) expectNodes(minNodes int) {

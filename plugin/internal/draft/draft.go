@@ -74,14 +74,16 @@ type Registry struct {
 }
 
 type Limiter struct {
-	Type    scenario.LimiterType `draft:"type"`
-	Per     scenario.Scope       `draft:"per,omitzero"`
-	Counts  scenario.Counting    `draft:"counts,omitzero"`
-	Limit   *int64               `draft:"limit,omitzero"`
-	Window  time.Duration        `draft:"window,omitzero"`
-	Rate    string               `draft:"rate,omitzero"` // such as 0.5/s
-	Burst   *int64               `draft:"burst,omitzero"`
-	Headers *bool                `draft:"headers,omitzero"`
+	Type     scenario.LimiterType `draft:"type"`
+	Per      scenario.Scope       `draft:"per,omitzero"`
+	Counts   scenario.Counting    `draft:"counts,omitzero"`
+	Limit    *int64               `draft:"limit,omitzero"`
+	Window   time.Duration        `draft:"window,omitzero"`
+	Spent    int64                `draft:"spent,omitzero"`
+	SpentFor time.Duration        `draft:"spentFor,omitzero"`
+	Rate     string               `draft:"rate,omitzero"` // such as 0.5/s
+	Burst    *int64               `draft:"burst,omitzero"`
+	Headers  *bool                `draft:"headers,omitzero"`
 }
 
 type Egress struct {
@@ -90,16 +92,32 @@ type Egress struct {
 }
 
 type NodePool struct {
-	Name        string   `draft:"name"`
-	Nodes       int      `draft:"nodes"`
-	Egress      string   `draft:"egress,omitzero"`
-	Zones       []string `draft:"zones,omitzero"`
-	PodsPerNode int      `draft:"podsPerNode"`
-	Kubelet     *Kubelet `draft:"kubelet,omitzero"`
-	Runtime     *Runtime `draft:"runtime,omitzero"`
-	DaemonSets  []string `draft:"daemonSets,omitzero"`
+	Name        string      `draft:"name"`
+	Nodes       int         `draft:"nodes"`
+	Egress      string      `draft:"egress,omitzero"`
+	Zones       []string    `draft:"zones,omitzero"`
+	PodsPerNode int         `draft:"podsPerNode"`
+	Kubelet     *Kubelet    `draft:"kubelet,omitzero"`
+	Runtime     *Runtime    `draft:"runtime,omitzero"`
+	DaemonSets  []string    `draft:"daemonSets,omitzero"`
+	Autoscaler  *Autoscaler `draft:"autoscaler,omitzero"`
 
 	PodsPerNodeComment string `comment:"podsPerNode"`
+}
+
+type Autoscaler struct {
+	Type scenario.AutoscalerType `draft:"type"`
+	Max  int                     `draft:"max"`
+	Boot Boot                    `draft:"boot"`
+}
+
+type Boot struct {
+	Uniform Uniform `draft:"uniform"`
+}
+
+type Uniform struct {
+	Min time.Duration `draft:"min"`
+	Max time.Duration `draft:"max"`
 }
 
 type Kubelet struct {

@@ -119,7 +119,14 @@ func (o *Importer) Coverage(d *draft.Scenario) *report.Coverage {
 	}
 	c := &report.Coverage{Workloads: len(names), Input: "the cluster"}
 	switch {
+	case o.pool != "":
+		c.Input = "the node pool " + view.Clean(d.Spec.NodePools[0].Name)
 	case !o.Manifests.Given():
+		for _, e := range d.Spec.Timeline {
+			if e.AddNodes != nil {
+				c.Grown = append(c.Grown, e.AddNodes.Pool)
+			}
+		}
 	case o.anonymize:
 		c.Input = "the manifests"
 	default:

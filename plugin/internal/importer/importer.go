@@ -32,13 +32,15 @@ import (
 // Importer has the flags of the commands that make a scenario from manifests or from the cluster. A command calls flags
 // when it is built, complete as its PreRunE, and then read.
 type Importer struct {
-	Session   *cli.Session
-	name      string
-	anonymize bool
-	Manifests ManifestReader
-	nodes     int
-	assume    []string
-	Plan      capture.Plan // what the flags ask for
+	Session         *cli.Session
+	name            string
+	anonymize       bool
+	Manifests       ManifestReader
+	nodes           int
+	assume          []string
+	pool, poolLabel string // the node pool that the question is about; empty: the whole cluster
+	policyFile      string
+	Plan            capture.Plan // what the flags ask for
 }
 
 const maxImportedNodes = capture.MaxNodes
@@ -62,14 +64,30 @@ func (o *Importer) AddFlags(cmd *cobra.Command) {
 	flags.StringVar((*string)(&o.Plan.Login), "login", "", "the pods that have a pull secret, or else all, pull from Docker Hub with credentials; write --login=paid for a plan without a rate limit")
 	flags.BoolVar(&o.Plan.LoginOnNodes, "login-on-nodes", false, "the nodes have the credentials of --login, so pods without a pull secret use them too")
 	flags.StringArrayVar(&o.assume, "assume", nil, "settle a guess, as NAME=low or NAME=high; NAME is its code, such as NodeSelectors, or a workload; may be repeated")
+	flags.StringVar(&o.poolLabel, "pool-label", "", "node label whose value is the pool's name; defaults to the labels of Karpenter, EKS, GKE, AKS, Cluster API and kOps")
+	flags.StringVar(&o.policyFile, "policy", "", "file with a PacePolicy to simulate beside the one in force")
 	flags.Lookup("login").NoOptDefVal = string(capture.FreeLogin)
 	flags.Lookup("grow-to").Annotations = map[string][]string{cli.WantAnnotation: {"a number of nodes, such as 200; for a factor, use --grow-by"}}
 	flags.Lookup("grow-by").Annotations = map[string][]string{cli.WantAnnotation: {"a factor without a unit, such as 2 for twice as many nodes"}}
 }
 
+// Args takes nodepool/NAME, or no argument.
+func (o *Importer) Args(cmd *cobra.Command, args []string) error {
+	if len(args) > 0 {
+		if target, err := cluster.ParseTarget(args[0]); err == nil && target.Kind == cluster.NodePool {
+			o.pool, args = target.Name, args[1:]
+		}
+	}
+	return cli.ArgCount(0, 0)(cmd, args)
+}
+
 func (o *Importer) Complete(cmd *cobra.Command, _ []string) error {
 	given := cmd.Flags().Changed
 	switch {
+	case o.pool != "" && o.Manifests.Given():
+		return cli.Usagef("nodepool/NAME reads the cluster, and cannot be combined with -f or -k")
+	case o.pool == "" && given("pool-label"):
+		return cli.Usagef("--pool-label requires nodepool/NAME")
 	case o.Manifests.Given() && (o.nodes < 1 || o.nodes > maxImportedNodes):
 		return cli.Usagef("manifests do not say how many nodes run them now: set --nodes to a number from 1 to %d", maxImportedNodes)
 	case !o.Manifests.Given() && given("nodes"):
@@ -90,8 +108,13 @@ func (o *Importer) Complete(cmd *cobra.Command, _ []string) error {
 	if err := o.settleGuesses(); err != nil {
 		return err
 	}
+	if given("policy") {
+		if err := o.readCandidate(); err != nil {
+			return err
+		}
+	}
 	// Scripts fill in the empty timeline of a plain import, so that gets no event.
-	if o.Manifests.Given() || slices.ContainsFunc([]string{"outage", "mirror", "login"}, given) {
+	if o.Manifests.Given() || o.pool != "" || slices.ContainsFunc([]string{"outage", "mirror", "login", "policy"}, given) {
 		o.AssumeAnEvent()
 	}
 	return nil
@@ -154,6 +177,7 @@ type Source struct {
 	IsAnonymous bool
 
 	files manifest.Result // empty for a cluster
+	reach reach
 }
 
 // Read reads the manifests, or the cluster if the flags name none.
@@ -161,7 +185,7 @@ func (o *Importer) Read(ctx context.Context) (*Source, error) {
 	source, err := o.read(ctx)
 	switch {
 	case err == nil && o.Plan.Guessed:
-		o.Session.Notef("assuming that the cluster doubles; for another event, use --grow-to, --grow-by, --replace-nodes or --roll-out")
+		o.Session.Notef("assuming that the %s doubles; for another event, use --grow-to, --grow-by, --replace-nodes or --roll-out", o.subject())
 	case !o.Manifests.Given() && isUnreachable(err):
 		// The error is not wrapped, because it would be explained again, with the advice inside its parentheses.
 		return nil, fmt.Errorf("%v. With -f, no cluster is needed: name your manifests with -f PATH --nodes N", o.Session.ExplainError(err))
@@ -192,7 +216,7 @@ func (o *Importer) read(ctx context.Context) (*Source, error) {
 		return nil, err
 	}
 	stop := o.Session.ShowProgress(ctx, func() string { return "reading the cluster" })
-	live, err := inventory.New(c).ForSimulation(ctx, o.Session.Env.Now())
+	live, reach, err := o.readCluster(ctx, c)
 	stop()
 	if err != nil {
 		return nil, err
@@ -210,7 +234,42 @@ func (o *Importer) read(ctx context.Context) (*Source, error) {
 		}
 		return d, err
 	}
-	return &Source{Nodes: capture.UsableNodes(live), Budgets: o.unlessAnonymous(live.Budgets), NodeOnly: nodeOnly, IsAnonymous: o.anonymize, draft: ofPlan}, nil
+	return &Source{Nodes: capture.UsableNodes(live), Budgets: o.unlessAnonymous(live.Budgets), NodeOnly: nodeOnly, IsAnonymous: o.anonymize, draft: ofPlan, reach: reach}, nil
+}
+
+func (o *Importer) subject() string {
+	if o.pool != "" {
+		return "pool"
+	}
+	return "cluster"
+}
+
+// readCluster reads the whole cluster, or the pool that was named.
+func (o *Importer) readCluster(ctx context.Context, c *cluster.Cluster) (live capture.Cluster, r reach, err error) {
+	objects := inventory.New(c)
+	if o.pool == "" {
+		live, err = objects.ForSimulation(ctx, o.Session.Env.Now())
+	} else {
+		live, err = o.readPool(ctx, c, objects)
+	}
+	r.policies = live.Policies
+	if err != nil || o.Plan.Candidate == nil {
+		return live, r, err
+	}
+	r.pods = view.Each(live.Pods, func(p corev1.Pod) metav1.ObjectMeta { return p.ObjectMeta })
+	r.namespaces, err = objects.Namespaces.All(ctx)
+	return live, r, cluster.Unseen(err, &live.Unread, "the labels that policies select, which requires list on namespaces.")
+}
+
+func (o *Importer) readPool(ctx context.Context, c *cluster.Cluster, objects *inventory.Inventory) (capture.Cluster, error) {
+	pool, err := cluster.PoolOf(ctx, c.Client, o.pool, o.poolLabel)
+	if err != nil {
+		return capture.Cluster{}, err
+	}
+	if !slices.ContainsFunc(pool.Nodes, func(n corev1.Node) bool { return !n.Spec.Unschedulable }) {
+		return capture.Cluster{}, fmt.Errorf("nodepool/%s has no usable node, so nothing shows what runs on it. Name its manifests with -f PATH --nodes 1 instead", o.pool)
+	}
+	return objects.ForPool(ctx, o.Session.Env.Now(), pool)
 }
 
 func (o *Importer) onNodes(files capture.Manifests, names capture.Names, nodes int) *Source {
@@ -221,6 +280,7 @@ func (o *Importer) onNodes(files capture.Manifests, names capture.Names, nodes i
 		NodeOnly:    o.withoutNames(o.nodeOnlyInFiles(files)),
 		IsAnonymous: o.anonymize,
 		files:       files.Files,
+		reach:       reachOfManifests(files),
 		Budgets:     o.unlessAnonymous(files.Files.Surroundings.Budgets),
 		draft: func(plan capture.Plan) (*draft.Scenario, error) {
 			d, err := capture.DraftManifests(files, o.name, names, plan)

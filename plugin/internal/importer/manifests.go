@@ -138,7 +138,11 @@ func (m *ManifestReader) options(images map[string]string, owned manifest.OwnedP
 
 // command returns what was typed, but for the files. The format of an estimate is no part of the user's question.
 func (m *ManifestReader) command() string {
-	return m.cmd.CommandPath() + cli.TypedFlags(m.cmd, func(flag string) bool {
+	command := m.cmd.CommandPath()
+	for _, arg := range m.cmd.Flags().Args() {
+		command += shell.Command(" %s", arg)
+	}
+	return command + cli.TypedFlags(m.cmd, func(flag string) bool {
 		return flag != "filename" && flag != "kustomize" && flag != "recursive" && (flag != "output" || m.forScenario)
 	})
 }

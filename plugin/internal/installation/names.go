@@ -13,8 +13,6 @@ import (
 	"github.com/pullpace/pace/plugin/setup"
 )
 
-const DefaultPolicyName = "default"
-
 // NodeWavesRole is the name of the ClusterRole in manifests.NodeWaves.
 const NodeWavesRole = "pacer-node-waves"
 

@@ -19,6 +19,14 @@ import (
 // ForSimulation returns what a scenario is drafted from. It needs nodes, pods, Deployments and Pace's own objects. Of the other
 // kinds, it notes those that the user may not list.
 func (i *Inventory) ForSimulation(ctx context.Context, now time.Time) (capture.Cluster, error) {
+	c, err := i.objects(ctx, now)
+	if err != nil {
+		return c, err
+	}
+	return i.withKubelets(ctx, c), nil
+}
+
+func (i *Inventory) objects(ctx context.Context, now time.Time) (capture.Cluster, error) {
 	c := capture.Cluster{Now: now}
 	steps := []func(context.Context) error{
 		required(&i.Nodes, &c.Nodes),
@@ -44,11 +52,15 @@ func (i *Inventory) ForSimulation(ctx context.Context, now time.Time) (capture.C
 			return c, err
 		}
 	}
+	return c, nil
+}
+
+func (i *Inventory) withKubelets(ctx context.Context, c capture.Cluster) capture.Cluster {
 	var err error
 	if c.Kubelets, err = i.askKubelets(ctx, capture.Samples(c), capture.AskKubelets); err != nil {
 		c.Unread = append(c.Unread, "the configuration of some kubelets, which requires the get permission on nodes/proxy.")
 	}
-	return c, nil
+	return c
 }
 
 // readPullSecrets reads the names of the pull secrets, and nothing of their contents.

@@ -38,13 +38,8 @@ type Search struct {
 
 // NewSearch varies the size after a scale-up. Without one, it varies the size that manifests leave to the user. A live
 // cluster has a given size, so it grows.
-func NewSearch(source *importer.Source, plan capture.Plan, sc *scenario.Scenario) *Search {
-	added := 0
-	for _, e := range sc.Spec.Timeline {
-		if e.AddNodes != nil {
-			added += e.AddNodes.Count
-		}
-	}
+func NewSearch(source *importer.Source, plan capture.Plan) *Search {
+	added := max(0, plan.NodesAfter(source.Nodes)-source.Nodes)
 	if added == 0 && source.Resized != nil {
 		scenarioOf := func(nodes int) (*scenario.Scenario, error) { return source.Resized(nodes).Scenario(plan) }
 		return &Search{flag: "--nodes", asked: source.Nodes, scenarioOf: scenarioOf}

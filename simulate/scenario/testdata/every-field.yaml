@@ -19,6 +19,7 @@ spec:
     limiters:
     - {type: FixedWindow, per: EgressIP, counts: Pull, limit: 100, window: 1h, phase: 5m, countsDenied: true, headers: true, headWhenEmpty: Deny, status: Reset}
     - {type: TokenBucket, rate: 10/s, burst: 10}
+    - {type: RollingLog, limit: 100, window: 1h, spent: 10, spentFor: 5m}
   egress:
   - {name: my-nat, ips: 2, bandwidth: 10Gbps, foreign: {perWindow: 10}}
   - {name: my-other-nat, foreign: {per: 1, every: 10m}}
@@ -88,7 +89,7 @@ spec:
   - {at: 3m, setImage: {workload: my-api, container: app, image: my-image}}
   - {at: 3m, setImage: {workload: my-api, allContainers: true}}
   - {at: 4m, rollback: {workload: my-api}}
-  - {at: 5m, addNodes: {pool: my-pool, count: 2}}
+  - {at: 5m, over: 30s, addNodes: {pool: my-pool, count: 2}}
   - {at: 6m, removeNodes: {pool: my-pool, count: 1}}
   - {at: 7m, replaceNodes: {pool: my-pool, nodes: 50%, step: 2, every: 1m, lostFirst: true}}
   faults:

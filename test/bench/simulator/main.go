@@ -86,6 +86,7 @@ func (o options) run(ctx context.Context) (err error) {
 			return err
 		}
 	}
+	b.addEvents(current)
 	b.addPlans(current)
 	b.addImport(current)
 	if err := b.addComparisons(ctx, current, o.against); err != nil {

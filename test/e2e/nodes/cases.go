@@ -81,6 +81,7 @@ func Plans() []stage.Plan {
 	return slices.Concat(
 		// Several cases count NodeClaims. With some 60 nodes registering at once, Karpenter was seen to order too many.
 		[]stage.Plan{{Name: "pools", Setup: setup, Cases: sharedCases(), Parallel: 3}},
+		[]stage.Plan{{Name: "planned", Setup: byDefault, Cases: plannedCases(), Parallel: 3}},
 		setup.Alone("it changes the default policy",
 			poolCase("replaced", stage.Options{Limit: replacing * eachNode, Window: time.Minute}, replaced).Nightly(),
 		),

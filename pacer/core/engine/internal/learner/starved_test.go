@@ -8,7 +8,7 @@ import (
 func TestANodeCountsWithItsLastStarvedPullUntilThatIsOld(t *testing.T) {
 	t.Parallel()
 	var l Learner
-	for node := range leastStarved {
+	for node := range fewestStarved {
 		l.Transferred(at(400), transfer(node, 400, 200), many)
 	}
 	l.Transferred(at(410), transfer(0, 500, 200), many)
