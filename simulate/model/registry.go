@@ -89,7 +89,7 @@ func addRegistry(w *World, s *scenario.Registry) {
 				panic("model: a scenario that was not validated: " + err.Error())
 			}
 			if spec.Spent > 0 {
-				account.Charge(kernel.Time(cmp.Or(spec.SpentFor, spec.Window)-spec.Window), spec.Spent)
+				account.Charge(kernel.Time(min(cmp.Or(spec.SpentFor, spec.Window)-spec.Window, 0)), spec.Spent) // a trial may shorten the window
 			}
 			l.accounts = append(l.accounts, account)
 		}
