@@ -107,6 +107,14 @@ func TestANamedPoolHasItsWorkloadsItsBootTimeAndTheQuotaThatRemains(t *testing.T
 	}
 }
 
+func TestNodesOfUnknownBootTimeDoNotAllOpenAtOnce(t *testing.T) {
+	t.Parallel()
+	scaler := importedSpec(t, twoPools(t, 100), "nodepool/fixed --grow-to 4").NodePools[0].Autoscaler
+	if want := (scenario.Uniform{Min: time.Minute, Max: 2 * time.Minute}); scaler.Type != scenario.ClusterAutoscaler || *scaler.Boot.Uniform != want {
+		t.Errorf("the autoscaler is %s, and nodes boot in %+v", scaler.Type, scaler.Boot.Uniform)
+	}
+}
+
 // 7 new nodes take 2 pods each, and so need 7 to 14 pulls.
 func TestTheVerdictOnAPoolDependsOnTheQuotaThatRemains(t *testing.T) {
 	t.Parallel()

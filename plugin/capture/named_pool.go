@@ -43,6 +43,9 @@ func Within(c Cluster, pool cluster.Pool, boots []time.Duration) Cluster {
 	return c
 }
 
+// fewestBoots is how many boot times show their range.
+const fewestBoots = 3
+
 // growNamedPool scales workloads until they fill that many nodes, and leaves it to an autoscaler to add those. Only then can Pace
 // withhold nodes, as it would in the cluster.
 //
@@ -78,6 +81,9 @@ func (s *capture) growNamedPool(from, to int) {
 		}
 	}
 	boot := draft.Uniform{Min: slices.Min(s.Pool.Boots), Max: slices.Max(s.Pool.Boots)}
+	if len(s.Pool.Boots) < fewestBoots { // nodes that all open at once would each get pods of every workload, and pull far more than real ones
+		boot.Max = max(boot.Max, 2*boot.Min)
+	}
 	for _, p := range s.pools {
 		p.tightRoom = perNode
 		p.autoscaler = &draft.Autoscaler{Type: s.Pool.Autoscaler, Max: min(2*(p.size+p.added), MaxNodes), Boot: draft.Boot{Uniform: boot}}

@@ -80,7 +80,7 @@ func decodePolicy(text []byte) (*v1alpha1.PacePolicy, error) {
 		return nil, err
 	}
 	if len(validation.IsDNS1123Subdomain(policy.Name)) > 0 {
-		return nil, fmt.Errorf("metadata.name is %q, want lowercase letters, digits, - and .", policy.Name)
+		return nil, fmt.Errorf("metadata.name is %q, want lowercase letters, digits, dashes and dots", policy.Name)
 	}
 	_, err := ruleset.NewRules(nil, []v1alpha1.PacePolicy{*policy})
 	return policy, err
