@@ -68,7 +68,7 @@ func (x *targets) find(s *snapshot, g *group, pods int, throttled bitset.Set) {
 	}
 	// A pod that has just lost its node should not lose the next one too.
 	avoidsLeaving := g.Lane == LaneRepair && s.hasSuccessor(x.withRoom.all)
-	x.countPlaced(avoidsLeaving)
+	used := x.countPlaced(avoidsLeaving)
 	for n := range g.inbound {
 		x.listed.Add(n.index) // the pods on their way will pull there
 	}
@@ -77,7 +77,7 @@ func (x *targets) find(s *snapshot, g *group, pods int, throttled bitset.Set) {
 	failing.AddAll(throttled)
 	foreign := c.foreignCopies(g)
 	failing.AddAll(foreign)
-	x.warm = newWarmNodes(x.listed.And(x.withRoom.all).Without(failing), x.plan.Placed)
+	x.warm = newWarmNodes(x.listed.And(x.withRoom.all).Without(failing), used, x.plan.Placed)
 	x.warm.discouraged = discouraged
 	x.warm.avoidsLeaving = avoidsLeaving
 	x.listWarm()
@@ -96,14 +96,17 @@ func (x *targets) find(s *snapshot, g *group, pods int, throttled bitset.Set) {
 	x.plan.Begin(min(g.Follow.MinNodes, placement.FewestNodes))
 }
 
-// listWarm adds the next stripe of warm nodes to the plan. It returns false if all are listed.
+// listWarm adds the next sample of warm nodes to the plan. It returns false if all are listed.
 func (x *targets) listWarm() bool {
 	s := x.snapshot
 	w := &x.warm
-	if w.listed == w.stripes {
+	if w.listed == w.samples {
 		return false
 	}
-	for index := range w.all.Stripe((w.first+w.listed)%w.stripes, w.stripes) {
+	for index := range w.all.Each(w.all, nil) {
+		if w.sampleOf(index) != w.listed {
+			continue
+		}
 		n := s.cluster.nodes.byIndex[index]
 		// Only a nomination brings a pod to a discouraged node: the scheduler weighs the taint higher than a preference.
 		if s.usable(n) && s.takes(n, x.group.Size) > 0 && (x.group.Follow.Nominate || !w.discouraged.Has(index)) {
@@ -111,7 +114,7 @@ func (x *targets) listWarm() bool {
 		}
 	}
 	w.listed++
-	x.plan.Unlisted = float64(w.stripes-w.listed) / float64(w.listed)
+	x.plan.Unlisted = float64(w.samples-w.listed) / float64(w.listed)
 	return true
 }
 
@@ -202,10 +205,9 @@ func (x *targets) roomOn(n *node, pods int) int {
 	return x.snapshot.roomOn(x.group, n, pods)
 }
 
-// countPlaced finds the pods of the revision that have a node or are on their way to one.
-func (x *targets) countPlaced(avoidsLeaving bool) {
+// countPlaced finds the pods of the revision that have a node or are on their way to one, and returns those nodes.
+func (x *targets) countPlaced(avoidsLeaving bool) (used bitset.Set) {
 	r := x.group.revision
-	var used bitset.Set
 	for _, member := range r.groups {
 		used.AddAll(member.occupiedNodes())
 		x.plan.Placed += member.podsOnNodes() + member.inboundPods()
@@ -225,13 +227,14 @@ func (x *targets) countPlaced(avoidsLeaving bool) {
 	pool := x.snapshot.cluster.poolNodes(x.group.Pool)
 	x.plan.NodesUsed = used.Count(pool)
 	if !avoidsLeaving {
-		return
+		return used
 	}
 	for n := range x.snapshot.cluster.nodes.eachOf(used, pool, nil) {
 		if x.snapshot.leaves(n) {
 			x.plan.NodesUsed--
 		}
 	}
+	return used
 }
 
 func (x *targets) describe(n *node) placement.Node {

@@ -49,6 +49,9 @@ var varying = regexp.MustCompile(strings.Join([]string{
 	`-[0-9a-f]{16}\b`,                   // the suffix of a pre-pull pod
 }, "|"))
 
+// progress matches the lines that a simulation writes to standard error if it takes some seconds, as on a busy machine.
+var progress = regexp.MustCompile(`(?m)^\S+: (running for |the full answer can take ).*\n`)
+
 // isShownBy reports whether a command printed what the page shows. Line breaks may differ, and a line of three dots stands for any
 // text. If the page shows nothing, any output will do.
 func (p pageStep) isShownBy(printed string) bool {
@@ -62,7 +65,7 @@ func (p pageStep) isShownBy(printed string) bool {
 	for i, part := range parts {
 		parts[i] = regexp.QuoteMeta(steady(part))
 	}
-	return regexp.MustCompile(`\A` + strings.Join(parts, `.*`) + `\z`).MatchString(steady(printed))
+	return regexp.MustCompile(`\A` + strings.Join(parts, `.*`) + `\z`).MatchString(steady(progress.ReplaceAllString(printed, "")))
 }
 
 // onlyLooks reports whether the command shows a state that takes some seconds to come about. A reader would repeat it.

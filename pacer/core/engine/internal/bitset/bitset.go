@@ -113,17 +113,3 @@ func (s Set) Each(within, except Set) iter.Seq[int] {
 		}
 	}
 }
-
-// Stripe yields the members that leave that remainder when they are divided by n, in ascending order.
-func (s Set) Stripe(remainder, n int) iter.Seq[int] {
-	if n == 1 {
-		return s.Each(s, nil) // skips empty words
-	}
-	return func(yield func(int) bool) {
-		for i := remainder; i < 64*len(s); i += n {
-			if s.Has(i) && !yield(i) {
-				return
-			}
-		}
-	}
-}

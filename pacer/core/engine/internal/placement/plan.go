@@ -13,7 +13,7 @@ import (
 type Plan struct {
 	// Warm are the nodes with room where a pod causes no new pull: they have the images, or are pulling them.
 	Warm []Node
-	// Unlisted is how many more such nodes there are for each in Warm, if that is only a sample.
+	// Unlisted is how many more such nodes there are for each in Warm that has a pod, if those are only a sample.
 	Unlisted float64
 	// ColdRoom is the room on each of the other nodes, the largest first.
 	ColdRoom   []int
@@ -43,16 +43,12 @@ type Plan struct {
 // Begin plans the fewest pulls that give every pod room, on at least minNodes nodes.
 func (p *Plan) Begin(minNodes int) {
 	following := plan.Following{Pods: p.ToPlace, Standing: p.Placed, On: p.NodesUsed, MinNodes: minNodes}
+	following.Room = p.warmPlacesAt(PerNode(p.Placed+p.ToPlace, minNodes))
 	for i := range p.Warm {
-		if n := &p.Warm[i]; !n.LastResort {
-			following.Room += max(0, min(n.Room, PerNode(p.Placed+p.ToPlace, minNodes)-n.Pods))
-		}
 		if Unused(&p.Warm[i]) {
 			following.Fresh++
 		}
 	}
-	following.Room = p.withUnlisted(following.Room)
-	following.Fresh = p.withUnlisted(following.Fresh)
 	p.UnusedWarm = following.Fresh
 	p.Pulls = following.Seeds(slices.Values(p.ColdRoom))
 	p.Share = p.Placed + p.ToPlace
@@ -81,15 +77,21 @@ func (p *Plan) ExpectNodes(room, minNodes int) {
 func (p *Plan) Nodes() int { return p.NodesUsed + min(p.ToPlace, p.UnusedWarm+p.Pulls) }
 
 // WarmRoom returns how many more pods fit on the nodes where they cause no new pull.
-func (p *Plan) WarmRoom() (pods int) {
+func (p *Plan) WarmRoom() int {
+	pods := 0.0
 	for i := range p.Warm {
-		pods += p.Warm[i].Room
+		pods += p.withUnlisted(&p.Warm[i], p.Warm[i].Room)
 	}
-	return p.withUnlisted(pods)
+	return int(pods)
 }
 
-// withUnlisted estimates a sum over all warm nodes from that over Warm.
-func (p *Plan) withUnlisted(sum int) int { return sum + int(float64(sum)*p.Unlisted) }
+// withUnlisted returns some places on a warm node, together with those on the unlisted nodes that it stands for.
+func (p *Plan) withUnlisted(n *Node, places int) float64 {
+	if n.Pods == 0 {
+		return float64(places)
+	}
+	return float64(places) * (1 + p.Unlisted)
+}
 
 // PerZone returns how many pods the emptiest and the fullest of the even zones will have.
 func (p *Plan) PerZone() (fewest, most int) {
@@ -101,7 +103,7 @@ func (p *Plan) PerZone() (fewest, most int) {
 func (p *Plan) coldZones() (zones int) {
 	places := slices.Clone(p.PodsInZone)
 	for i := range p.Warm {
-		places[p.Warm[i].Zone] += p.withUnlisted(p.Warm[i].Room)
+		places[p.Warm[i].Zone] += int(p.withUnlisted(&p.Warm[i], p.Warm[i].Room))
 	}
 	fewest, _ := p.PerZone()
 	for _, zone := range p.EvenZones {
@@ -147,13 +149,18 @@ func (p *Plan) lowerShare() {
 	p.shortOfRoom = pods - p.placesAt(p.Share-1)
 }
 
-func (p *Plan) placesAt(share int) (places int) {
+func (p *Plan) warmPlacesAt(share int) int {
+	places := 0.0
 	for i := range p.Warm {
 		if n := &p.Warm[i]; !n.LastResort {
-			places += max(0, min(n.Room, share-n.Pods))
+			places += p.withUnlisted(n, max(0, min(n.Room, share-n.Pods)))
 		}
 	}
-	places = p.withUnlisted(places)
+	return int(places)
+}
+
+func (p *Plan) placesAt(share int) int {
+	places := p.warmPlacesAt(share)
 	for _, room := range p.ColdRoom[:p.Pulls] {
 		places += min(room, share)
 	}
