@@ -105,7 +105,7 @@ func Around(now string, step float64) (Space, error) {
 	}
 	top := strconv.FormatFloat(math.Max(math.Ceil(v*1000), 1000), 'f', -1, 64)
 	space, err := NewSpace(first+m[2]+".."+top+m[2], step)
-	space.usual = space.to / 250
+	space.usual = space.to / 250 // four times the current value
 	return space, err
 }
 

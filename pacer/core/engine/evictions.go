@@ -133,7 +133,7 @@ func (t *turn) searchesStalledPods() bool {
 
 // pauseAfterSearching grows with the pods that pull, because a search looks at each, and the end of each pull asks for a turn.
 //
-// Example: up to 500 pods are searched in every turn, and 10,000 every 19 s. They wait for many minutes anyway.
+// Example: up to 500 pods are searched in every turn, and 10,000 every 19 s.
 func pauseAfterSearching(groups []*group) time.Duration {
 	const inEveryTurn, perPod = 500, 2 * time.Millisecond
 	pods := 0

@@ -2,7 +2,7 @@
 
 // Command simulator measures how the CPU time and memory of `kubectl pace simulate`, `plan` and `simulate import` grow with the
 // cluster. It simulates a scale-up, a release and a node replacement at two sizes, with Pace and without. It does the same for two
-// sets of manifests whose workloads stay the same while the nodes grow.
+// sets of manifests whose workloads stay the same while the nodes grow, and for the five scenarios of events.go.
 //
 //	go run ./test/bench/simulator [-nodes 2000] [-rounds 1] [-against COMMIT]
 //	go run ./test/bench/simulator -print release > release.yaml

@@ -125,7 +125,7 @@ func (s *scene) growPlanned(ctx context.Context, replicas int) (poolOutcome, err
 	return poolOutcome{pulls: s.Charges("") - before, lastPod: time.Since(began)}, err
 }
 
-// compareWithPlan notes a run beside its prediction. One run may miss by chance, so the measure is the median of three.
+// compareWithPlan notes a run beside its prediction. One run may be off by chance, so that fails only a benchmark.
 func compareWithPlan(r *suite.Report, plan report.Plan, run string, ran poolOutcome) error {
 	i := slices.IndexFunc(plan.Remedies, func(remedy report.Remedy) bool { return remedy.Name == run })
 	if i < 0 || plan.Remedies[i].LongestWaitSeconds == nil {
