@@ -20,9 +20,6 @@ policy:
   # Check once a day from the nodes whether private images can still be pulled, with short-lived pods that run nothing.
   # audit: {fromNodes: true}
 
-# Deprecated: use policy.mode. If the cluster has no PacePolicy "default", Helm creates it in this mode.
-mode: ""
-
 # The controller's image, as a full reference. It may come from a registry that Pace paces. While that registry
 # throttles, however, Pace cannot start on a node that lacks the image.
 image: ""

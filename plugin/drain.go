@@ -31,9 +31,8 @@ type upgradeOptions struct {
 func newDrain(s *cli.Session) *cobra.Command {
 	o := &upgradeOptions{s: s}
 	cmd := &cobra.Command{
-		Use:     "drain [nodepool/]NAME [--dry-run | --again | --cancel]",
-		Aliases: []string{"upgrade"},
-		Short:   "Drain the old nodes of a node pool within the rate limits",
+		Use:   "drain [nodepool/]NAME [--dry-run | --again | --cancel]",
+		Short: "Drain the old nodes of a node pool within the rate limits",
 		Long: "Drain all old nodes of a node pool during a node upgrade, as fast as the registries' rate\n" +
 			"limits allow. You or your cloud provider add the new nodes and delete the old machines. For\n" +
 			"each old node, the command pre-pulls the node's images onto new nodes, drains it as `kubectl drain`\n" +
@@ -44,7 +43,6 @@ func newDrain(s *cli.Session) *cobra.Command {
 			"You need the permissions for `kubectl drain`, and permission to create PrePulls.\n\n" +
 			"Before it starts, the command warns of images on the old nodes that new nodes cannot pull.\n\n" +
 			"Ctrl-C interrupts the drain. To continue, run the same command again from any machine.\n\n" +
-			"`upgrade` is a deprecated alias of this command. To upgrade Pace, use `install`.\n\n" +
 			"Exit codes:\n" +
 			"  0  All old nodes are empty.\n" +
 			"  1  An error occurred.\n" +

@@ -254,10 +254,10 @@ func TestUpgradeGoesOn(t *testing.T) {
 			}
 			fresh = nil
 		}
-		code := w.interrupted(func() bool { join(); return len(w.evicted) == 1 }, "upgrade", "nodepool/general")
+		code := w.interrupted(func() bool { join(); return len(w.evicted) == 1 }, "drain", "nodepool/general")
 		w.expect(code, ExitPaused, "no new node has capacity", "with the new version", "in another node group", "node=old-1 state=images", "node=old-1 state=draining", "Stopped. To continue, run `kubectl pace drain nodepool/general`")
 		w.onTick = nil
-		w.expect(w.run("upgrade", "nodepool/general"), ExitOK, "node=old-3 state=empty", "state=done nodes=3 left=0")
+		w.expect(w.run("drain", "nodepool/general"), ExitOK, "node=old-3 state=empty", "state=done nodes=3 left=0")
 		if want := []string{"old-1", "old-2", "old-3"}; !slices.Equal(w.evicted, want) {
 			t.Errorf("pods were evicted from %v, want %v", w.evicted, want)
 		}
@@ -274,7 +274,7 @@ func TestUpgradeGoesOn(t *testing.T) {
 			}
 		}
 		// The machines are gone. Another run must not begin with the new ones.
-		w.expect(w.run("upgrade", "nodepool/general"), ExitOK, "state=done nodes=0")
+		w.expect(w.run("drain", "nodepool/general"), ExitOK, "state=done nodes=0")
 		if len(w.evicted) != 3 {
 			t.Errorf("a finished upgrade began again: %v", w.evicted)
 		}
@@ -286,7 +286,7 @@ func TestUpgradeReplacesNodesOfAnyAge(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, machine("a", now.Add(-3*time.Hour)), machine("b", now.Add(-time.Hour)), machine("c", now.Add(-2*time.Hour)))
-		w.expect(w.run("upgrade", "nodepool/general"), ExitOK, "state=done nodes=3 left=0")
+		w.expect(w.run("drain", "nodepool/general"), ExitOK, "state=done nodes=3 left=0")
 	})
 }
 
@@ -301,7 +301,7 @@ func TestTwoMayUpgradeAtOnce(t *testing.T) {
 		for i := range said {
 			people.Go(func() {
 				env := w.env
-				env.Args, env.Out, env.Err = []string{"kubectl-pace", "upgrade", "nodepool/general"}, &said[i], &said[i]
+				env.Args, env.Out, env.Err = []string{"kubectl-pace", "drain", "nodepool/general"}, &said[i], &said[i]
 				if code := Main(t.Context(), env); code != ExitOK {
 					t.Errorf("exit %d:\n%s", code, &said[i])
 				}
@@ -345,13 +345,13 @@ func TestUpgradeNamesWhatIsInTheWay(t *testing.T) {
 			}
 			fresh = nil
 			return w.ticks == 10
-		}, "upgrade", "nodepool/general")
+		}, "drain", "nodepool/general")
 		w.expect(code, ExitPaused, `node=old-1 state=draining why="PodDisruptionBudget shop/db allows no eviction: 1 is healthy, and it requires 1. It will never allow an eviction`,
 			`node=old-2 state=waiting why="its pods would not start elsewhere: docker.io/acme/lost:1 cannot be pulled (NotFound)`, "node=old-3 state=empty", "left=2")
 		if !slices.Equal(w.evicted, []string{"old-3"}) {
 			t.Errorf("pods were evicted from %v, want old-3", w.evicted)
 		}
-		w.expect(w.run("upgrade", "nodepool/general", "--cancel"), ExitOK, "its nodes are uncordoned")
+		w.expect(w.run("drain", "nodepool/general", "--cancel"), ExitOK, "its nodes are uncordoned")
 		for _, name := range []string{"old-1", "old-3"} {
 			if n := read(w.harness, machine(name, now)); n.Spec.Unschedulable || len(n.Annotations) > 0 {
 				t.Errorf("%s is still marked: cordoned %t, %v", name, n.Spec.Unschedulable, n.Annotations)
@@ -383,7 +383,7 @@ func TestUpgradeBeginsOnlyIfItCanEnd(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			w := newWorld(t, machine("old-1", now.Add(-time.Hour)), tc.pod.DeepCopy())
-			w.expect(w.run(append([]string{"upgrade"}, tc.args...)...), tc.code, tc.words...)
+			w.expect(w.run(append([]string{"drain"}, tc.args...)...), tc.code, tc.words...)
 			if n := read(w.harness, machine("old-1", now)); n.Spec.Unschedulable || len(n.Annotations) > 0 {
 				t.Errorf("the node was changed: cordoned %t, %v", n.Spec.Unschedulable, n.Annotations)
 			}
@@ -394,5 +394,5 @@ func TestUpgradeBeginsOnlyIfItCanEnd(t *testing.T) {
 func TestUpgradeLeavesKarpenterToItsWork(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, listing(karpenterPool("general")), pacedCluster(poolNode("a", "karpenter.sh/nodepool", "general"))...)
-	h.expect(h.run("upgrade", "nodepool/general"), ExitError, "replaced by Karpenter", "cost upgrade nodepool/general")
+	h.expect(h.run("drain", "nodepool/general"), ExitError, "replaced by Karpenter", "cost upgrade nodepool/general")
 }

@@ -39,9 +39,8 @@ type releaseOptions struct {
 func newExpedite(s *cli.Session) *cobra.Command {
 	o := &releaseOptions{Options: order.Options{Session: s, Verb: "release"}}
 	cmd := &cobra.Command{
-		Use:     "expedite [TYPE/NAME | --all] [--now] --reason TEXT",
-		Aliases: []string{"release"},
-		Short:   "Move held pods to the front of the queue, or release them now",
+		Use:   "expedite [TYPE/NAME | --all] [--now] --reason TEXT",
+		Short: "Move held pods to the front of the queue, or release them now",
 		Long: "Move a held workload, Argo Rollout step, pod or node to the front of the queue, so that it\n" +
 			"gets the next available quota. The command prints the expected start time.\n\n" +
 			"With --now, the pods are released immediately, even if the controller is down. The registry\n" +
@@ -49,8 +48,7 @@ func newExpedite(s *cli.Session) *cobra.Command {
 			"uses the same account. The command waits until the holds have ended. If the controller does\n" +
 			"not end them, the command does, with your permissions, or exits with code 1.\n\n" +
 			"--now also ends the held deletions of a StatefulSet, DaemonSet or Deployment. Its rollout then\n" +
-			"deletes the old pods, and the workload may be down until the new pods have pulled.\n\n" +
-			"`release` is a deprecated alias of this command.",
+			"deletes the old pods, and the workload may be down until the new pods have pulled.",
 		Example: s.Examples(
 			"# Move a Deployment, or one pod, to the front of the queue",
 			`expedite deploy/api -n shop --reason "customers are waiting"`,
@@ -68,7 +66,7 @@ func newExpedite(s *cli.Session) *cobra.Command {
 			if o.all {
 				return o.releaseAll(cmd.Context())
 			}
-			t, err := cli.ParseTarget(args[0], cmd.CalledAs(), cluster.Deployment, cluster.StatefulSet, cluster.DaemonSet, cluster.Rollout, cluster.Job, cluster.Pod, cluster.Node)
+			t, err := cli.ParseTarget(args[0], cmd.Name(), cluster.Deployment, cluster.StatefulSet, cluster.DaemonSet, cluster.Rollout, cluster.Job, cluster.Pod, cluster.Node)
 			if err != nil {
 				return err
 			}

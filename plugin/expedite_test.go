@@ -23,7 +23,7 @@ import (
 func TestReleaseAsksTheController(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, withObedientController(asKim()), pacedCluster(heldPod("api-1", "api"))...)
-	h.expect(h.run("release", "deploy/api", "--now", "--reason", "customers wait"), ExitOK, "deploy/api in shop released", "kubectl pace status -w")
+	h.expect(h.run("expedite", "deploy/api", "--now", "--reason", "customers wait"), ExitOK, "deploy/api in shop released", "kubectl pace status -w")
 	wantOrder(t, read(h, deployment("api")), v1alpha1.AnnotationOverride, v1alpha1.Order{By: "kim", Reason: "customers wait", At: now, Now: true})
 	if gate.ReleasedAt(read(h, heldPod("api-1", "api"))).IsZero() {
 		t.Error("the gate is the controller's to take off while it works")
@@ -38,7 +38,7 @@ func TestReleaseAllOrdersOncePerWorkload(t *testing.T) {
 	t.Parallel()
 	node := taintedNode()
 	h := newHarness(t, asKim(), pacedCluster(heldPod("api-1", "api"), heldPod("api-2", "api"), node)...)
-	h.expect(h.run("release", "--all", "--reason", "incident", "-o", "name"), ExitOK)
+	h.expect(h.run("expedite", "--all", "--reason", "incident", "-o", "name"), ExitOK)
 	if diff := cmp.Diff("node/worker\ndeploy/api\n", h.out.String()); diff != "" {
 		t.Errorf("(-want +got)\n%s", diff)
 	}
@@ -48,13 +48,13 @@ func TestReleaseAllOrdersOncePerWorkload(t *testing.T) {
 func TestReleaseOfNodes(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, asKim(), pacedCluster(taintedNode())...)
-	h.expect(h.run("release", "node/worker", "--reason", "needed"), ExitOK, "node/worker first in line")
+	h.expect(h.run("expedite", "node/worker", "--reason", "needed"), ExitOK, "node/worker first in line")
 	got := read(h, taintedNode())
 	wantOrder(t, got, v1alpha1.AnnotationOverride, v1alpha1.Order{By: "kim", Reason: "needed", At: now})
 	if len(got.Spec.Taints) != 2 {
 		t.Error("the taint is the controller's to take off while it works")
 	}
-	for _, args := range [][]string{{"release", "node/worker"}, {"release", "--all"}} {
+	for _, args := range [][]string{{"expedite", "node/worker"}, {"expedite", "--all"}} {
 		h = newHarness(t, asKim(), taintedNode())
 		h.expect(h.run(append(args, "--reason", "dead")...), ExitError, "Use --now to remove the scheduling gates")
 		h.expect(h.run(append(args, "--now", "--reason", "dead")...), ExitOK, "node/worker released")
@@ -62,7 +62,7 @@ func TestReleaseOfNodes(t *testing.T) {
 		if diff := cmp.Diff([]corev1.Taint{{Key: "other.example/taint", Effect: corev1.TaintEffectNoSchedule}}, got.Spec.Taints); diff != "" {
 			t.Errorf("taints (-want +got)\n%s", diff)
 		}
-		h.expect(h.run("release", "node/worker", "--now", "--reason", "again"), ExitError, "node/worker is not held")
+		h.expect(h.run("expedite", "node/worker", "--now", "--reason", "again"), ExitError, "node/worker is not held")
 	}
 }
 
@@ -85,7 +85,7 @@ func TestReleaseOfANodeThatOthersWriteTo(t *testing.T) {
 		return c.Patch(ctx, obj, p, opts...)
 	}
 	h := newHarness(t, hooks, taintedNode())
-	h.expect(h.run("release", "--all", "--now", "--reason", "dead"), ExitOK, "node/worker released")
+	h.expect(h.run("expedite", "--all", "--now", "--reason", "dead"), ExitOK, "node/worker released")
 	got := read(h, taintedNode())
 	if len(got.Spec.Taints) != 1 || got.Labels["of-others"] != "3" || writes != 4 {
 		t.Errorf("taints %v, labels %v after %d writes", got.Spec.Taints, got.Labels, writes)
@@ -95,7 +95,7 @@ func TestReleaseOfANodeThatOthersWriteTo(t *testing.T) {
 func TestReleaseNowWithoutController(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, asKim(), deployment("api"), heldPod("api-1", "api"), heldPod("web-1", "web"))
-	h.expect(h.run("release", "deploy/api", "--now", "--reason", "dead"), ExitOK, "pod/api-1 in shop released")
+	h.expect(h.run("expedite", "deploy/api", "--now", "--reason", "dead"), ExitOK, "pod/api-1 in shop released")
 	got := read(h, heldPod("api-1", "api"))
 	if diff := cmp.Diff([]corev1.PodSchedulingGate{{Name: "other.example/gate"}}, got.Spec.SchedulingGates); diff != "" {
 		t.Errorf("gates (-want +got)\n%s", diff)
@@ -113,7 +113,7 @@ func TestReleaseDryRun(t *testing.T) {
 	h := newHarness(t, asKim(), pacedCluster(heldPod("api-1", "api"))...)
 	for _, mode := range []string{"client", "server"} {
 		before := read(h, heldPod("api-1", "api")).ResourceVersion
-		h.expect(h.run("release", "pod/api-1", "--reason", "x", "--dry-run="+mode), ExitOK, "first in line (dry run)")
+		h.expect(h.run("expedite", "pod/api-1", "--reason", "x", "--dry-run="+mode), ExitOK, "first in line (dry run)")
 		if after := read(h, heldPod("api-1", "api")).ResourceVersion; after != before {
 			t.Errorf("--dry-run=%s changed the pod", mode)
 		}
@@ -151,9 +151,9 @@ func TestReleaseSaysWhenItStarts(t *testing.T) {
 	}
 	for _, target := range []string{"deploy/api", "pod/api-1"} {
 		h := newHarness(t, hooks, pacedCluster(heldPod("api-1", "api"))...)
-		h.expect(h.run("release", target, "--reason", "customers wait"), ExitOK, target+" in shop first in line", "the last pod starts between 14:15 and 14:19")
+		h.expect(h.run("expedite", target, "--reason", "customers wait"), ExitOK, target+" in shop first in line", "the last pod starts between 14:15 and 14:19")
 		h.expect(h.run("explain", target), ExitOK, "starts between 14:15 and 14:19", wording.First)
-		h.expect(h.run("release", target, "--now", "--reason", "customers wait"), ExitOK, target+" in shop released", "opens the circuit breaker for all workloads that use the same registry account. More quota is expected between 14:15 and 14:19")
+		h.expect(h.run("expedite", target, "--now", "--reason", "customers wait"), ExitOK, target+" in shop released", "opens the circuit breaker for all workloads that use the same registry account. More quota is expected between 14:15 and 14:19")
 	}
 }
 
@@ -189,16 +189,16 @@ func TestReleaseOfAJobAsksTheController(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, asKim(), pacedCluster(jobPod(), namedJob("plain"), namedJob("idle"))...)
 	order := v1alpha1.Order{By: "kim", Reason: "cannot wait", At: now}
-	h.expect(h.run("release", "job/plain", "--reason", "cannot wait"), ExitOK, "job/plain in shop first in line")
+	h.expect(h.run("expedite", "job/plain", "--reason", "cannot wait"), ExitOK, "job/plain in shop first in line")
 	wantOrder(t, read(h, namedJob("plain")), v1alpha1.AnnotationOverride, order)
-	h.expect(h.run("release", "job/idle", "--reason", "cannot wait"), ExitError, "job/idle is not held")
-	h.expect(h.run("release", "--all", "--reason", "incident"), ExitOK, "pod/plain-1 in shop first in line")
+	h.expect(h.run("expedite", "job/idle", "--reason", "cannot wait"), ExitError, "job/idle is not held")
+	h.expect(h.run("expedite", "--all", "--reason", "incident"), ExitOK, "pod/plain-1 in shop first in line")
 }
 
 func TestReleaseNowOfAJobWithoutController(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, asKim(), jobPod(), namedJob("plain"))
-	h.expect(h.run("release", "job/plain", "--now", "--reason", "dead"), ExitOK, "pod/plain-1 in shop released")
+	h.expect(h.run("expedite", "job/plain", "--now", "--reason", "dead"), ExitOK, "pod/plain-1 in shop released")
 	if gate.Gated(read(h, jobPod())) {
 		t.Error("the pod of a Job without a deadline is held still")
 	}

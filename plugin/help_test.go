@@ -121,25 +121,6 @@ func TestEveryCommandHasAValidExample(t *testing.T) {
 	}
 }
 
-func TestFormerNamesGiveTheSameResult(t *testing.T) {
-	t.Parallel()
-	for _, tc := range []struct {
-		name, former string
-		args         []string
-		want         string
-	}{
-		{"expedite", "release", []string{"deploy/api", "--reason", "urgent", "-o", "json"}, `"verb": "release"`},
-		{"expedite", "release", []string{"--all", "--now", "--reason", "urgent"}, "deploy/api in shop released"},
-		{"drain", "upgrade", []string{"nodepool/general", "--dry-run", "-o", "json"}, `"nodePool": "general"`},
-	} {
-		h := poolAndHeldPod(t)
-		code := h.run(slices.Concat([]string{tc.name}, tc.args)...)
-		h.expect(code, ExitOK, tc.want)
-		former := poolAndHeldPod(t)
-		former.expect(former.run(slices.Concat([]string{tc.former}, tc.args)...), code, h.out.String()+h.err.String())
-	}
-}
-
 func TestAPoolIsNamedWithOrWithoutItsKind(t *testing.T) {
 	t.Parallel()
 	for _, command := range []string{"drain POOL --dry-run", "cost upgrade POOL", "cost POOL --nodes 2", "check scaleup POOL --nodes 2"} {

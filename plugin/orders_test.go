@@ -86,17 +86,17 @@ func TestOrdersRefuse(t *testing.T) {
 	}{
 		"no reason":         {[]string{"pause", "deploy/api"}, ExitUsage, "--reason is required"},
 		"empty reason":      {[]string{"resume", "deploy/api", "--reason", " "}, ExitUsage, "--reason is required"},
-		"release no reason": {[]string{"release", "--all"}, ExitUsage, "--reason is required"},
+		"release no reason": {[]string{"expedite", "--all"}, ExitUsage, "--reason is required"},
 		"no object":         {[]string{"pause", "--reason", "x"}, ExitUsage, "usage: kubectl pace pause"},
 		"two objects":       {[]string{"pause", "deploy/a", "deploy/b", "--reason", "x"}, ExitUsage, "too many arguments"},
 		"pause a pod":       {[]string{"pause", "pod/a", "--reason", "x"}, ExitUsage, "pause supports deploy, sts, ds, rollout and budget"},
-		"release nothing":   {[]string{"release", "--reason", "x"}, ExitUsage, "specify either one object or --all"},
-		"release both":      {[]string{"release", "pod/a", "--all", "--reason", "x"}, ExitUsage, "specify either one object or --all"},
-		"release a budget":  {[]string{"release", "budget/hub", "--reason", "x"}, ExitUsage, "release supports deploy, sts, ds, rollout, job, pod and node"},
-		"missing":           {[]string{"release", "pod/none", "--reason", "x"}, ExitError, `pod/none is not in namespace "shop"`},
+		"release nothing":   {[]string{"expedite", "--reason", "x"}, ExitUsage, "specify either one object or --all"},
+		"release both":      {[]string{"expedite", "pod/a", "--all", "--reason", "x"}, ExitUsage, "specify either one object or --all"},
+		"release a budget":  {[]string{"expedite", "budget/hub", "--reason", "x"}, ExitUsage, "expedite supports deploy, sts, ds, rollout, job, pod and node"},
+		"missing":           {[]string{"expedite", "pod/none", "--reason", "x"}, ExitError, `pod/none is not in namespace "shop"`},
 		"missing budget":    {[]string{"pause", "budget/none", "--reason", "x"}, ExitError, "budget/none is not in the cluster"},
-		"not held":          {[]string{"release", "pod/free", "--reason", "x"}, ExitError, "pod/free is not held"},
-		"dead controller":   {[]string{"release", "pod/held", "--reason", "x"}, ExitError, "Use --now to remove the scheduling gates"},
+		"not held":          {[]string{"expedite", "pod/free", "--reason", "x"}, ExitError, "pod/free is not held"},
+		"dead controller":   {[]string{"expedite", "pod/held", "--reason", "x"}, ExitError, "Use --now to remove the scheduling gates"},
 	}
 	for name, tc := range tests {
 		t.Run(name, func(t *testing.T) {

@@ -54,9 +54,8 @@ type prePullOptions struct {
 func newPrePull(s *cli.Session) *cobra.Command {
 	o := &prePullOptions{s: s}
 	cmd := &cobra.Command{
-		Use:     "prepull [TYPE/NAME [--image CONTAINER=IMAGE] | IMAGE... | -f FILE | -k DIR | --new-nodes]",
-		Aliases: []string{"pre-pull"},
-		Short:   "Pre-pull images onto nodes before pods need them",
+		Use:   "prepull [TYPE/NAME [--image CONTAINER=IMAGE] | IMAGE... | -f FILE | -k DIR | --new-nodes]",
+		Short: "Pre-pull images onto nodes before pods need them",
 		Long: "Pre-pull images onto nodes ahead of a rollout, scale-up or node upgrade. A pre-pull uses\n" +
 			"only spare quota and never runs the image. A later rollout of the image starts without\n" +
 			"pulling.\n\n" +

@@ -38,7 +38,7 @@ func TestSkewRefusesOrdersAndWarnsReaders(t *testing.T) {
 		"rollout": {"rollout", "deploy/api", "--restart"},
 		"pause":   {"pause", "deploy/api", "--reason", "r"},
 		"resume":  {"resume", "deploy/api", "--reason", "r"},
-		"release": {"release", "deploy/api", "--reason", "r"},
+		"release": {"expedite", "deploy/api", "--reason", "r"},
 	}
 	for name, args := range orders {
 		t.Run(name, func(t *testing.T) {
@@ -74,7 +74,7 @@ func TestSkewRefusesOrdersAndWarnsReaders(t *testing.T) {
 func TestSkewNeverKeepsAHold(t *testing.T) {
 	t.Parallel()
 	h := skewedCluster(t, heldPod("api-1", "api"))
-	h.expect(h.run("release", "deploy/api", "--now", "--reason", "r"), ExitOK)
+	h.expect(h.run("expedite", "deploy/api", "--now", "--reason", "r"), ExitOK)
 	if pod := read(h, heldPod("api-1", "api")); len(pod.Spec.SchedulingGates) > 1 {
 		t.Errorf("still gated: %v", pod.Spec.SchedulingGates)
 	}

@@ -216,19 +216,17 @@ func TestOneTemplateReadsTheCluster(t *testing.T) {
 	}
 }
 
-// Without a cluster, the chart finds no policy, so the deprecated value mode creates one. An upgrade leaves the namespace
-// alone, because some releases of earlier charts do not own it.
+// An upgrade leaves the namespace alone, because the release may not own it.
 func TestWhichValuesGiveAPolicyAndTheNamespace(t *testing.T) {
 	t.Parallel()
 	for flags, want := range map[string]struct {
 		mode      string
 		namespace bool
 	}{
-		"--set mode=Shadow":                                  {"Shadow", true},
-		"--set mode=Shadow --is-upgrade":                     {"Shadow", false},
-		"--set mode=Shadow,policy.mode=Enforce":              {"Enforce", true},
-		"--set mode=Shadow,policy.mode=Enforce --is-upgrade": {"Enforce", false},
-		"--set namespace.create=false":                       {"", false},
+		"--set policy.mode=Shadow":               {"Shadow", true},
+		"--set policy.mode=Enforce --is-upgrade": {"Enforce", false},
+		"--set mode= --is-upgrade":               {"", false}, // the default of the released chart, which --reuse-values passes
+		"--set namespace.create=false":           {"", false},
 	} {
 		all := objects(t, rendered(t, strings.Fields(flags)...))
 		policy, _ := all["PacePolicy default"].(map[string]any)
@@ -243,7 +241,7 @@ func TestWhichValuesGiveAPolicyAndTheNamespace(t *testing.T) {
 func TestChartWorksWithoutNewerValues(t *testing.T) {
 	t.Parallel()
 	const absent = "policy=null,webhook=null,metrics=null,rbac=null,monitoring=null,networkPolicy=null,namespace=null,registries=null"
-	if diff := cmp.Diff(objects(t, rendered(t, "--set", "mode=Shadow")), objects(t, rendered(t, "--set", "mode=Shadow,"+absent))); diff != "" {
+	if diff := cmp.Diff(objects(t, rendered(t)), objects(t, rendered(t, "--set", absent))); diff != "" {
 		t.Errorf("objects (-with defaults +without):\n%s", diff)
 	}
 }
@@ -299,6 +297,7 @@ func TestChartRefusesMistakes(t *testing.T) {
 	helm := helms(t)["v4"]
 	for value, want := range map[string]string{
 		"replicas=3":                                    "additional properties 'replicas' not allowed",
+		"mode=Enforce":                                  "set policy.mode",
 		"trace=lots":                                    "/trace",
 		"policy.mode=shadow":                            "/policy/mode",
 		"policy.pullFirst.rollouts=true":                "/policy/pullFirst/rollouts",

@@ -33,27 +33,6 @@ does not grant it.
 {{- end }}
 {{- end }}
 
-{{- /* "true" if Helm talks to a cluster that does not know the kind PacePolicy yet, as with --skip-crds. */ -}}
-{{- define "pace.lacksPolicyKind" }}
-{{- $crd := lookup "apiextensions.k8s.io/v1" "CustomResourceDefinition" "" "pacepolicies.pullpace.dev" }}
-{{- if and (not $crd) (lookup "v1" "Namespace" "" "kube-system") }}true{{ end }}
-{{- end }}
-
-{{- /*
-The mode of the release's PacePolicy, or nothing if it has none. The deprecated value mode only creates a policy, because
-an existing one may have been switched by hand. A new installation also takes back the policy that `helm uninstall` kept.
-*/ -}}
-{{- define "pace.mode" }}
-{{- $mode := dig "policy" "mode" "" .Values.AsMap }}
-{{- if and (not $mode) .Values.mode }}
-{{- $existing := include "pace.existingPolicy" . | fromJson }}
-{{- if or (not $existing) (and .Release.IsInstall (eq (include "pace.owner" $existing) (include "pace.release" .))) }}
-{{- $mode = .Values.mode }}
-{{- end }}
-{{- end }}
-{{- $mode | default "" }}
-{{- end }}
-
 {{- /*
 pullFirst.rollouts of the release's PacePolicy, or nothing. Without the value, a new policy has Always, and an existing
 one keeps what it has.

@@ -1,6 +1,8 @@
-{{- with include "pace.mode" . }}
+{{- if .Values.mode }}
+{{- fail "the chart has no value mode: set it to an empty string, and set policy.mode if the release is to have a PacePolicy" }}
+{{- end }}
+{{- with dig "policy" "mode" "" .Values.AsMap }}
 {{- $spec := deepCopy ($.Values.policy | default dict) }}
-{{- $_ := set $spec "mode" . }}
 {{- $pullFirst := omit ($spec.pullFirst | default dict) "rollouts" }}
 {{- with include "pace.pullFirst" $ }}
 {{- $_ := set $pullFirst "rollouts" . }}
@@ -22,12 +24,5 @@
 {{- end }}
 {{- $policy := dict "apiVersion" "pullpace.dev/v1alpha1" "kind" "PacePolicy" "metadata" (dict "name" "default") "spec" (mergeOverwrite $defaults $spec) }}
 {{- include "pace.keep" $policy }}
-{{- /*
-Only a hook can have a kind that the release itself defines. policy.mode does without, because Helm 3 would ignore a new
-mode in the upgrade that adopts the policy.
-*/}}
-{{- if and (not (dig "policy" "mode" "" $.Values.AsMap)) (include "pace.lacksPolicyKind" $) }}
-{{- include "pace.hook" (dict "root" $ "object" $policy "events" "post-install,post-upgrade") }}
-{{- end }}
 {{ toYaml $policy }}
 {{- end }}

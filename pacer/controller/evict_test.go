@@ -2,7 +2,6 @@ package controller
 
 import (
 	"context"
-	"errors"
 	"strings"
 	"testing"
 	"time"
@@ -21,49 +20,6 @@ import (
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/test/shop"
 )
-
-// sentToFullNode makes a pod one that an earlier version bound to a node without room.
-func sentToFullNode(p *corev1.Pod) {
-	gate.Release(p, gate.Letting{Mark: v1alpha1.ReleaseMark{Time: shop.Start, Only: true}})
-	p.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: corev1.PodReasonUnschedulable}}
-}
-
-func TestAPodWithoutRoomWhereItWasToldToGoIsEvicted(t *testing.T) {
-	t.Parallel()
-	stuck := shop.Pod(1, sentToFullNode)
-	b := makeBench(t, interceptor.Funcs{}, shop.Budget(1), shop.Policy(), shop.Namespace(nil), shop.Node("n1"), stuck)
-	for _, after := range []time.Duration{0, 9 * time.Second} {
-		if err := b.take(after); err != nil {
-			t.Fatal(err)
-		}
-		b.pod(1) // it is there still
-	}
-	b.newEvents()
-	if err := b.take(time.Second); err != nil {
-		t.Fatal(err)
-	}
-	if err := b.client.Get(t.Context(), client.ObjectKeyFromObject(stuck), &corev1.Pod{}); !apierrors.IsNotFound(err) {
-		t.Errorf("reading the pod: %v, want that it is gone", err)
-	}
-	if said := strings.Join(b.newEvents(), "\n"); !strings.Contains(said, "its replacement may run on any node") {
-		t.Errorf("said %q, want why it was evicted", said)
-	}
-}
-
-func TestARefusedEvictionIsSaid(t *testing.T) {
-	t.Parallel()
-	b := makeBench(t, interceptor.Funcs{SubResourceCreate: func(context.Context, client.Client, string, client.Object, client.Object, ...client.SubResourceCreateOption) error {
-		return apierrors.NewForbidden(podResource(), "web-v1-1", errors.New("not today"))
-	}}, shop.Budget(1), shop.Policy(), shop.Namespace(nil), shop.Node("n1"), shop.Pod(1, sentToFullNode))
-	for range 2 {
-		if err := b.take(10 * time.Second); err != nil {
-			t.Fatal(err)
-		}
-	}
-	if said := strings.Join(b.newEvents(), "\n"); !strings.Contains(said, "not today") {
-		t.Errorf("said %q, want why the pod is still there", said)
-	}
-}
 
 // pullRefused makes a pod one on n1 whose pull the registry refused.
 func pullRefused(p *corev1.Pod) {

@@ -18,7 +18,6 @@ import (
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/metrics"
-	"github.com/pullpace/pace/pacer/wording"
 )
 
 // evictionTimeout bounds one eviction. If the status of a PodDisruptionBudget is out of date, the API server answers 429 with
@@ -37,16 +36,11 @@ func evictionNote(e engine.Eviction) string {
 	case engine.EvictToRetryPull:
 		return "Pace evicts this pod, because the registry has quota again and the kubelet's back-off would last up to 5 more minutes. " +
 			"Its replacement pulls now."
-	case engine.EvictSuperseded:
+	default:
 		return "Pace evicts this pod, because it cannot pull the image of a revision that its StatefulSet has left. " +
 			"Its replacement has the current template."
 	}
-	return "The nodes that have this pod's image lack capacity. Pace evicts the pod, and its replacement may run on any node."
 }
-
-// stillRestricted begins the warning on an unschedulable pod that could not be evicted. Only that pod needs a person then.
-const stillRestricted = "The nodes that have this pod's image lack capacity. Delete the pod, so that its replacement may run on any node. " +
-	"The API server rejected the eviction: "
 
 // evictor carries out all evictions of the controller. It does so in the background, so that a slow answer delays no turn.
 // It is safe for concurrent use.
@@ -110,9 +104,6 @@ func (e *evictor) evict(ctx context.Context, pod *corev1.Pod, eviction engine.Ev
 func (e *evictor) reportError(ctx context.Context, pod *corev1.Pod, eviction engine.Eviction, err error) {
 	e.metrics.EvictionErrors.Inc()
 	log.FromContext(ctx).Error(err, "pod not evicted", "pod", client.ObjectKeyFromObject(pod), "reason", eviction.Reason)
-	if eviction.Reason == engine.EvictUnschedulable {
-		e.events.Eventf(pod, nil, corev1.EventTypeWarning, string(core.ReleaseRefused), "Evict", "%s", wording.Event(stillRestricted+err.Error()))
-	}
 }
 
 func (e *evictor) finish(id core.PodID, err error, rejected bool) {

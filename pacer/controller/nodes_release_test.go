@@ -55,7 +55,7 @@ func TestWhatAPersonLetsGoStaysFree(t *testing.T) {
 	}
 }
 
-// This is what `kubectl pace release node/NAME` does.
+// This is what `kubectl pace expedite node/NAME` does.
 func TestAnOrderLetsANodeGo(t *testing.T) {
 	t.Parallel()
 	b := makeBench(t, interceptor.Funcs{}, scaleUp(1, fourNewNodes()...)...)

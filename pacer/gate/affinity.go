@@ -96,41 +96,9 @@ func prefer(operator corev1.NodeSelectorOperator, names []string) corev1.Preferr
 		MatchExpressions: []corev1.NodeSelectorRequirement{{Key: corev1.LabelHostname, Operator: operator, Values: names}}}}
 }
 
-// widened takes off, in place, what an earlier version added to each required term. It returns nil if there was no
-// selector before.
-func widened(s *corev1.NodeSelector) *corev1.NodeSelector {
-	if s == nil {
-		return nil
-	}
-	for i := range s.NodeSelectorTerms {
-		s.NodeSelectorTerms[i].MatchExpressions = withoutHosts(s.NodeSelectorTerms[i].MatchExpressions)
-	}
-	if len(s.NodeSelectorTerms) == 1 && isEmpty(s.NodeSelectorTerms[0]) {
-		return nil
-	}
-	return s
-}
-
-func isEmpty(term corev1.NodeSelectorTerm) bool {
-	return len(term.MatchExpressions)+len(term.MatchFields) == 0
-}
-
-// withoutHosts returns the expressions without the last one, if that is one of ours. Somebody may have edited the
-// manifest.
-func withoutHosts(expressions []corev1.NodeSelectorRequirement) []corev1.NodeSelectorRequirement {
-	last := len(expressions) - 1
-	if last < 0 || !namesHosts(expressions[last]) {
-		return expressions
-	}
-	return append([]corev1.NodeSelectorRequirement(nil), expressions[:last]...) // nil if none is left, as before the release
-}
-
 func namesHosts(r corev1.NodeSelectorRequirement) bool {
 	return r.Key == corev1.LabelHostname && (r.Operator == corev1.NodeSelectorOpIn || r.Operator == corev1.NodeSelectorOpNotIn)
 }
-
-// Only reports whether a release of an earlier version forbids a pod some nodes that its user allows.
-func Only(p *corev1.Pod) bool { return releaseMark(p).Only }
 
 // Affinity returns the affinity that a pod's user wrote, without what a release added.
 func Affinity(p *corev1.Pod) *corev1.Affinity {
@@ -138,7 +106,7 @@ func Affinity(p *corev1.Pod) *corev1.Affinity {
 		return p.Spec.Affinity
 	}
 	mark := releaseMark(p)
-	if mark.Preferred == 0 && !mark.Only {
+	if mark.Preferred == 0 {
 		return p.Spec.Affinity
 	}
 	theirs := *p.Spec.Affinity
@@ -150,9 +118,6 @@ func Affinity(p *corev1.Pod) *corev1.Affinity {
 		}
 	}
 	nodes.PreferredDuringSchedulingIgnoredDuringExecution = append([]corev1.PreferredSchedulingTerm(nil), preferred...)
-	if mark.Only {
-		nodes.RequiredDuringSchedulingIgnoredDuringExecution = widened(nodes.RequiredDuringSchedulingIgnoredDuringExecution)
-	}
 	theirs.NodeAffinity = nodes
 	return &theirs
 }

@@ -57,7 +57,7 @@ func TestTheNodeWithAPlaceIsBestAndTheOthersBetterThanAnyThird(t *testing.T) {
 		if diff := cmp.Diff(tc.want, weights(p)); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)
 		}
-		if Only(p) {
+		if p.Spec.Affinity.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution != nil {
 			t.Errorf("%s: the pod may go nowhere else", name)
 		}
 	}
@@ -80,7 +80,7 @@ func TestAPodThatNoPreferenceBringsToANodeIsNominatedThere(t *testing.T) {
 		p := held(func(p *corev1.Pod) { p.Spec.PreemptionPolicy = &policy })
 		told := Nominate(p, "a")
 		Release(p, Letting{Mark: v1alpha1.ReleaseMark{Time: start}, Hostnames: []string{"a", "b"}, Node: "a", Only: true})
-		if told != (want != "") || p.Status.NominatedNodeName != want || p.Spec.Affinity.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution != nil || Only(p) {
+		if told != (want != "") || p.Status.NominatedNodeName != want || p.Spec.Affinity.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution != nil {
 			t.Errorf("%s: nominated for %q, affinity %+v; want %q and no required node", policy, p.Status.NominatedNodeName, p.Spec.Affinity.NodeAffinity, want)
 		}
 	}

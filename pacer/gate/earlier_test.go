@@ -96,21 +96,3 @@ func TestMarksOnJobsCanBeRead(t *testing.T) {
 		}
 	}
 }
-
-// Earlier versions required the nodes to go to, and named the best of them twice. Such pods run on after an upgrade.
-func TestNodesThatAnEarlierVersionRequiredAreToldFromTheUsers(t *testing.T) {
-	t.Parallel()
-	p := &corev1.Pod{}
-	p.Annotations = map[string]string{v1alpha1.AnnotationRelease: `{"decision":"5c1e","time":"2026-03-01T12:01:00Z","reason":"Warm","only":true}`}
-	requires := func(expressions ...corev1.NodeSelectorRequirement) *corev1.Affinity {
-		return &corev1.Affinity{NodeAffinity: &corev1.NodeAffinity{RequiredDuringSchedulingIgnoredDuringExecution: &corev1.NodeSelector{
-			NodeSelectorTerms: []corev1.NodeSelectorTerm{term(expressions...)}}}}
-	}
-	p.Spec.Affinity = requires(off("old"), on(corev1.LabelHostname, "n1", "n1", "n2"))
-	if !Only(p) {
-		t.Error("it is not known that the pod was told where to go")
-	}
-	if diff := cmp.Diff(requires(off("old")), Affinity(p)); diff != "" {
-		t.Errorf("affinity of the user (-written +read after the release):\n%s", diff)
-	}
-}

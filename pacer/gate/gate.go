@@ -84,8 +84,7 @@ type Saved struct {
 	Over                    Over                `json:"over,omitempty"`     // which fields Follow puts back
 	Begin                   bool                `json:"begin,omitempty"`    // Follow changes the fields
 
-	// Stored Jobs may have these fields, with Deadline. Nothing puts them back: a Job whose pods were held for longer than its own
-	// deadline would fail at once.
+	// These fields are ignored. Stored Jobs may have them, and would fail at once if they got back a deadline that has passed.
 	Suspend               *bool     `json:"suspend,omitempty"`
 	ActiveDeadlineSeconds *int32    `json:"activeDeadlineSeconds,omitempty"`
 	HeldSince             time.Time `json:"heldSince,omitzero"`
@@ -107,5 +106,5 @@ func SavedOf(obj client.Object) (Saved, bool) {
 func (s Saved) isValid() bool {
 	areBounds := isBound(s.MaxUnavailable, 100) && isBound(s.MaxSurge, math.MaxInt32)
 	arePositive := ptr.Deref(s.ProgressDeadlineSeconds, 1) > 0 && ptr.Deref(s.Deadline, 1) > 0
-	return areBounds && arePositive && ptr.Deref(s.ActiveDeadlineSeconds, 0) >= 0
+	return areBounds && arePositive
 }

@@ -100,18 +100,12 @@ func TestAPodFromASavedManifestIsNeitherHeldNorSentAnywhere(t *testing.T) {
 	}
 	want := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web", Labels: map[string]string{}, Annotations: map[string]string{}}}
 	theirs(want)
-	preferring, bound, kept, edited := held(theirs), held(theirs), held(theirs), held(theirs)
-	mark := v1alpha1.ReleaseMark{Time: start}
-	Release(preferring, Letting{Mark: mark, Hostnames: []string{"a", "b"}, First: true, Wave: "1"})
-	mark.Only = true // earlier versions added to each required term
-	for p, added := range map[*corev1.Pod]corev1.NodeSelectorRequirement{bound: on(corev1.LabelHostname, "a"), edited: on(corev1.LabelHostname, "a"), kept: off("b")} {
-		terms := p.Spec.Affinity.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution.NodeSelectorTerms
-		terms[0].MatchExpressions = append(terms[0].MatchExpressions, added)
-		Release(p, Letting{Mark: mark})
-	}
+	preferring, edited := held(theirs), held(theirs)
+	letting := Letting{Mark: v1alpha1.ReleaseMark{Time: start}, Hostnames: []string{"a", "b"}, First: true, Wave: "1"}
+	Release(preferring, letting)
+	Release(edited, letting)
 	edited.Spec.Affinity = want.Spec.Affinity.DeepCopy() // somebody knew that there is no node "a"
-	for name, p := range map[string]*corev1.Pod{"held": held(theirs), "with nodes that it prefers": preferring, "with nodes that it needs": bound,
-		"with nodes that it keeps off": kept, "edited since": edited} {
+	for name, p := range map[string]*corev1.Pod{"held": held(theirs), "with nodes that it prefers": preferring, "edited since": edited} {
 		delete(p.Annotations, v1alpha1.AnnotationSeen) // Hold writes it again
 		if Anew(p); !cmp.Equal(want, p) {
 			t.Errorf("saved %s (-want +got):\n%s", name, cmp.Diff(want, p))

@@ -102,7 +102,7 @@ func enforced(pods, seconds int) (gone []int) {
 			for range r.Count {
 				for i := range pods {
 					if state[i] == engine.PodGated {
-						p.acts.Observe(now, engine.Event{Released: &engine.Booking{Pod: podID(i), Decision: d.ID}})
+						p.acts.Observe(now, engine.Event{Released: new(r.Booking(podID(i), d.ID))})
 						state[i] = engine.PodBound
 						seen := makePod(i, engine.PodBound)
 						p.acts.Observe(now, engine.Event{Pod: &seen})

@@ -92,10 +92,10 @@ func TestATapeEndsWhenTheClockIsSet(t *testing.T) {
 	t.Parallel()
 	sets := 0
 	tape := New(1<<20, func() int { return sets })
-	tape.keep(engine.Record{At: shop.Start, Export: true})
+	tape.keep(engine.Record{At: shop.Start, Decide: true})
 	sets++
-	tape.keep(engine.Record{At: shop.Start, Export: true})
-	tape.keep(engine.Record{At: shop.Start, Export: true})
+	tape.keep(engine.Record{At: shop.Start, Decide: true})
+	tape.keep(engine.Record{At: shop.Start, Decide: true})
 	records, err := engine.DecodeTrace(read(t, tape))
 	if err != nil {
 		t.Fatal(err)

@@ -69,9 +69,9 @@ func userFaults() []fault {
 			wait(ctx, d)
 			return d.Round(time.Millisecond).String(), r.kubectlUntilDone(ctx, "pace", "resume", "deploy/"+app, "-n", s.Name, why)
 		}),
-		on("pace release", 2, func(ctx context.Context, r *round, s *stage.Stage, app string, dice *rand.Rand) (string, error) {
+		on("pace expedite", 2, func(ctx context.Context, r *round, s *stage.Stage, app string, dice *rand.Rand) (string, error) {
 			defer r.excuse(s.Name, "release")()
-			args := []string{"pace", "release", "deploy/" + app, "-n", s.Name, why}
+			args := []string{"pace", "expedite", "deploy/" + app, "-n", s.Name, why}
 			if dice.IntN(2) == 0 {
 				args = append(args, "--now")
 			}

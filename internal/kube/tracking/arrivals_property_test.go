@@ -143,34 +143,34 @@ func (s *scaleUps) turn() {
 	s.observe(s.tr.Advance(s.now))
 	d := s.e.Decide(s.now)
 	hold, pass := s.tr.Waiting(d)
-	let := map[string]core.Reason{}
+	let := map[string]engine.Release{}
 	for _, r := range d.Releases {
 		for _, n := range s.tr.ChooseNodes(r) {
-			let[n.Name] = r.Reason
+			let[n.Name] = r
 		}
 	}
 	for _, w := range hold {
-		if let[w.Node.Name] != "" {
+		if let[w.Node.Name].Reason != "" {
 			s.t.Fatalf("node %s is let go and held in one turn", w.Node.Name)
 		}
 		s.edit(w.Node.Name, func(n *corev1.Node) { gate.HoldNode(n, w.Until) })
 	}
 	for _, w := range pass {
 		if gate.NodeHeld(w.Node) {
-			let[w.Node.Name] = core.Excluded
+			let[w.Node.Name] = engine.Release{Reason: core.Excluded}
 			continue
 		}
 		s.observe(s.tr.ExemptNode(s.now, w.Node, core.Excluded))
 	}
 	for _, loose := range s.tr.LooseNodes(s.now) {
-		let[loose.Node.Name] = loose.Reason
+		let[loose.Node.Name] = engine.Release{Reason: loose.Reason}
 	}
 	for _, name := range slices.Sorted(maps.Keys(let)) {
 		n := s.nodes[name]
-		s.observe([]engine.Event{{Released: &engine.Booking{Pod: inspect.NodePodID(n), Decision: d.ID}}})
+		s.observe([]engine.Event{{Released: new(let[name].Booking(inspect.NodePodID(n), d.ID))}})
 		s.tr.LeavingNode(n, true)
 		s.edit(name, func(n *corev1.Node) {
-			gate.LetNode(n, v1alpha1.ReleaseMark{Decision: d.ID, Time: s.now, Reason: string(let[name])})
+			gate.LetNode(n, v1alpha1.ReleaseMark{Decision: d.ID, Time: s.now, Reason: string(let[name].Reason)})
 		})
 	}
 }

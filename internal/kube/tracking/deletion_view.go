@@ -116,7 +116,7 @@ func (v *deletionView) ExpediteStandIn(id core.PodID) {
 
 func (v *deletionView) BookStandIn(id core.PodID) {
 	v.pods.byID[id].releasing = true
-	v.events.emit(engine.Event{Released: &engine.Booking{Pod: id, Served: &engine.Served{}}})
+	v.events.emit(engine.Event{Released: &engine.Booking{Pod: id}})
 }
 
 func (v *deletionView) WithdrawStandIn(id core.PodID) {

@@ -14,7 +14,6 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/feedback"
-	"github.com/pullpace/pace/pacer/gate"
 )
 
 // evicted returns the names of the pods that an engine evicts for a reason at the end of a wait. The engine knows the tracker's
@@ -95,31 +94,5 @@ func TestARefusedPodMovesBeforeItsStatusSaysBackOff(t *testing.T) {
 	failure := tr.Pod(kubetest.Start, kubetest.Pod("v1", 3, kubetest.Bound("n1"), kubetest.Waiting("ErrImagePull", refused), func(p *corev1.Pod) { p.Status.Phase = corev1.PodPending }))
 	if got := evicted(tr, failure, 0, engine.EvictToCachedImage); !slices.Equal(got, []string{"web-v1-3"}) {
 		t.Errorf("%v move, want the refused one", got)
-	}
-}
-
-// An earlier version bound pods to nodes. Those that still wait for room there after an upgrade must be made again.
-func TestWhoFindsNoPlaceWhereItWasToldToGoIsMadeAgain(t *testing.T) {
-	t.Parallel()
-	bound := func(p *corev1.Pod) {
-		gate.Release(p, gate.Letting{Mark: v1alpha1.ReleaseMark{Time: kubetest.Start, Only: true}})
-	}
-	noRoom := func(p *corev1.Pod) {
-		p.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: corev1.PodReasonUnschedulable}}
-	}
-	tr := makeTracker(t)
-	tr.Pod(kubetest.Start, kubetest.Pod("v1", 1, bound, noRoom))
-	tr.Pod(kubetest.Start, kubetest.Pod("v1", 2, bound))
-	tr.Pod(kubetest.Start, kubetest.Pod("v1", 3, kubetest.Ungated, noRoom))
-	tr.Pod(kubetest.Start, kubetest.Pod("v1", 4, bound, noRoom, func(p *corev1.Pod) { p.OwnerReferences[0].Kind = "TaskRun" })) // it would fail
-	if early := evicted(tr, nil, 9*time.Second, engine.EvictUnschedulable); len(early) != 0 {
-		t.Errorf("%v are given up too early", early)
-	}
-	if stuck := evicted(tr, nil, 10*time.Second, engine.EvictUnschedulable); !slices.Equal(stuck, []string{"web-v1-1"}) {
-		t.Errorf("stuck %v, want the one that was told where to go and finds no room", stuck)
-	}
-	tr.Pod(kubetest.Start, kubetest.Pod("v1", 1, bound, func(p *corev1.Pod) { p.Spec.NodeName = "n1" }))
-	if late := evicted(tr, nil, time.Hour, engine.EvictUnschedulable); len(late) != 0 {
-		t.Errorf("stuck %v after it found room, want none", late)
 	}
 }

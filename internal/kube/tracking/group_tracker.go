@@ -248,7 +248,6 @@ func (t *groupTracker) announcePod(p *trackedPod, target core.NodeID) {
 		next.Ran = inspect.HasWorkInProgress(p.object())
 		next.Retrying = inspect.ShowsFailedAttempt(p.object())
 	case engine.PodUnschedulable:
-		next.Restricted = gate.Only(p.object()) && len(p.object().Spec.SchedulingGates) == 0
 	case engine.PodPulled:
 		next.Ran = true
 	}

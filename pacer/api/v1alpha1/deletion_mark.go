@@ -37,7 +37,7 @@ type DeletionMark struct {
 	State DeletionState `json:"state"`
 	// Risk says why the webhook held the deletion, such as QuotaShort.
 	Risk string `json:"risk,omitempty"`
-	// Images are in the marks of earlier versions. The controller asks the API server for the images instead.
+	// Images is ignored. Stored marks may have it.
 	Images []AdmittedImage `json:"images,omitempty"`
 	// Node pulls for the replacement. It is empty until the controller has chosen one.
 	Node string `json:"node,omitempty"`
@@ -100,7 +100,7 @@ func (m DeletionMark) Expires() bool {
 	return m.State != DeletionFailing || m.Drains() || m.Reason == NotPrePulled || m.Reason == ReplacementRejected
 }
 
-// AdmittedImage is an image of a pod after admission.
+// AdmittedImage is an entry of the ignored [DeletionMark.Images].
 //
 // +kubebuilder:object:generate=false
 type AdmittedImage struct {

@@ -9,13 +9,11 @@ const (
 	EvictedToCachedImage EvictionReason = "EvictedToCachedImage"
 	// EvictedToRetryPull says that the pod was in back-off, and that the registry has quota again.
 	EvictedToRetryPull EvictionReason = "EvictedToRetryPull"
-	// EvictedUnschedulable says that an earlier version of Pace restricted the pod to nodes that have no capacity.
-	EvictedUnschedulable EvictionReason = "EvictedUnschedulable"
 	// EvictedSuperseded says that the pod could not pull the image of a revision that its StatefulSet has left.
 	EvictedSuperseded EvictionReason = "EvictedSuperseded"
 )
 
 // EvictionReasons returns all reasons for which Pace evicts pods.
 func EvictionReasons() []EvictionReason {
-	return []EvictionReason{EvictedToCachedImage, EvictedToRetryPull, EvictedUnschedulable, EvictedSuperseded}
+	return []EvictionReason{EvictedToCachedImage, EvictedToRetryPull, EvictedSuperseded}
 }

@@ -23,7 +23,7 @@ type ReleaseMark struct {
 	Cost     []MarkCost `json:"cost,omitempty"`
 	// Preferred is how many preferred terms of node affinity the release added. They are the last ones.
 	Preferred int `json:"preferred,omitempty"`
-	// Only says that the release added an expression to each required term of node affinity. It is the last one.
+	// Only is ignored. Stored marks may have it.
 	Only bool `json:"only,omitempty"`
 	// Nominated says that the release nominated the pod for a node, because the API server refused the node affinity.
 	Nominated bool `json:"nominated,omitempty"`
@@ -32,7 +32,7 @@ type ReleaseMark struct {
 }
 
 // Placed reports whether the release chose nodes for the pod.
-func (m ReleaseMark) Placed() bool { return m.Preferred > 0 || m.Only || m.Nominated }
+func (m ReleaseMark) Placed() bool { return m.Preferred > 0 || m.Nominated }
 
 // MarkCost is the price on one account.
 //

@@ -3,7 +3,6 @@ package engine
 import (
 	"bytes"
 	"fmt"
-	"os"
 	"reflect"
 	"slices"
 	"strings"
@@ -127,32 +126,6 @@ func anyEvent(t *rapid.T, now time.Time) Event {
 		p.Node = anyNode(t)
 	}
 	return Event{Pod: &p}
-}
-
-// Unknown fields are errors in a trace, so none may go that a controller once wrote.
-func TestAnOlderTraceWithAStatefulSetOpens(t *testing.T) {
-	t.Parallel()
-	const line = `{"at":"2026-12-22T10:00:00Z","event":{"group":{"id":"db","follow":{"minNodes":3,"spare":true,"wide":true}}}}`
-	if records, err := DecodeTrace([]byte(line)); err != nil || records[0].Event.Group.Follow.MinNodes != 3 {
-		t.Errorf("got %+v, %v", records, err)
-	}
-}
-
-// TestReplayOfAnOlderTrace replays a trace whose bookings name only their decision, and that records calls of Export.
-func TestReplayOfAnOlderTrace(t *testing.T) {
-	t.Parallel()
-	trace, err := os.ReadFile("testdata/older.jsonl")
-	if err != nil {
-		t.Fatal(err)
-	}
-	records, err := DecodeTrace(trace)
-	if err != nil {
-		t.Fatal(err)
-	}
-	c, err := Check(records)
-	if err != nil || c.First != nil || c.Decisions == 0 {
-		t.Fatalf("%d decisions were compared, %v; the first that differs: %+v", c.Decisions, err, c.First)
-	}
 }
 
 // TestQuestionsLeaveEveryFieldAsItIs looks into the engine itself, where TestAskingChangesNothing sees only later decisions.

@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"slices"
 	"time"
 
 	"github.com/pullpace/pace/pacer/core"
@@ -39,7 +38,7 @@ func (b *bookings) book(now time.Time, booking Booking) {
 	}
 	b.observer.file(now, p)
 	if g != nil {
-		b.noteServed(now, g, p, booking)
+		b.noteServed(now, g, p, booking.Served)
 	}
 }
 
@@ -94,11 +93,7 @@ func (b *bookings) cancelEviction(now time.Time, failed NotEvicted) {
 
 // noteServed counts the units of a released pod for its namespace. If it was released without quota, the next such pod has
 // to wait.
-func (b *bookings) noteServed(now time.Time, g *group, p *pod, booking Booking) {
-	served := booking.Served
-	if served == nil {
-		served = b.findRelease(g, booking)
-	}
+func (b *bookings) noteServed(now time.Time, g *group, p *pod, served Served) {
 	var units core.Units
 	for _, c := range served.Cost {
 		units += c.Units
@@ -121,7 +116,7 @@ func (b *bookings) noteServed(now time.Time, g *group, p *pod, booking Booking) 
 
 // delayDrips notes that a pod was released without quota. The next one may follow when a unit has refilled, or for a held
 // node when all its units have.
-func (b *bookings) delayDrips(now time.Time, g *group, served *Served) {
+func (b *bookings) delayDrips(now time.Time, g *group, served Served) {
 	for _, c := range served.Cost {
 		a := b.cluster.accounts[c.Account]
 		if a == nil || !dripsFor(now, a, served.Reason, g.Pinned) {
@@ -148,24 +143,4 @@ func dripsFor(now time.Time, a *account, reason core.Reason, pinned bool) bool {
 		return a.ledger.Hopeless() || a.ledger.Contested(now)
 	}
 	return true
-}
-
-// findRelease finds the release of a booking that names only its decision, as in older traces.
-func (b *bookings) findRelease(g *group, booking Booking) *Served {
-	if booking.Decision != b.lastDecision.ID {
-		return &Served{}
-	}
-	for _, release := range b.lastDecision.Releases {
-		if release.Group != g.ID || release.Node != booking.Node {
-			continue
-		}
-		named := slices.Contains(release.Pods, booking.Pod)
-		switch {
-		case g.Pinned && !named:
-		case g.Pinned, release.Reason == core.Budget, release.Reason == core.FailOpen, release.Reason == core.Hopeless,
-			named && (release.Reason == core.HoldExpired || release.Reason == core.Override):
-			return &Served{release.Reason, release.Count, release.Cost}
-		}
-	}
-	return &Served{}
 }

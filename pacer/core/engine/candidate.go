@@ -225,12 +225,3 @@ func (c *candidate) hold(reason core.Reason, account core.AccountID) {
 	c.reason = reason
 	c.blockedOn = account
 }
-
-// crowdedNode is the number of pods of a workload on a node from which older traces nominated; see [Follow.Firm].
-const crowdedNode = 3
-
-// nominatesNext reports whether the scheduler is told the node of the next pod.
-func (c *candidate) nominatesNext() bool {
-	follow := c.group.Follow
-	return follow.Nominate || follow.Stray || (follow.Firm && c.next.Pods >= crowdedNode)
-}

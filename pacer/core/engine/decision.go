@@ -107,7 +107,7 @@ func (r Release) DeletionCost(index int) int {
 
 // Booking returns the Booking for one pod of the release.
 func (r Release) Booking(pod core.PodID, decision string) Booking {
-	return Booking{Pod: pod, Decision: decision, Node: r.Node, Served: &Served{r.Reason, r.Count, r.Cost}}
+	return Booking{Pod: pod, Decision: decision, Node: r.Node, Served: Served{r.Reason, r.Count, r.Cost}}
 }
 
 // Hold keeps Count pods of a group.

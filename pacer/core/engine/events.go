@@ -58,8 +58,6 @@ type EvictionReason string
 
 // The reasons to evict a pod.
 const (
-	// EvictUnschedulable frees a pod that an earlier version of Pace restricted to nodes without capacity.
-	EvictUnschedulable EvictionReason = "EvictedUnschedulable"
 	// EvictToCachedImage moves a pod that waits for a registry to a node that has its images.
 	EvictToCachedImage EvictionReason = "EvictedToCachedImage"
 	// EvictToRetryPull ends the back-off of a throttled pod, because the registry has quota again.
@@ -244,10 +242,6 @@ type Follow struct {
 	// Nominate says that the scheduler is told the node of each pod, and tries that node first. Without it the pods only
 	// prefer their node, which fails on large clusters and on discouraged nodes.
 	Nominate bool `json:"nominate,omitempty"`
-	// Stray and Firm are in older traces, whose pods were nominated only if they had preferences of their own (Stray), or
-	// if many of them shared a node (Firm).
-	Stray bool `json:"stray,omitempty"`
-	Firm  bool `json:"firm,omitempty"`
 	// Transient says that they run to completion, as the pods of a Job do.
 	Transient bool `json:"transient,omitempty"`
 	// PrefersApart says that their own rules prefer different nodes.
@@ -258,8 +252,6 @@ type Follow struct {
 	Unsure bool `json:"unsure,omitempty"`
 	// KeepsApart says that they are sent to no node that has a pod of their workload, of any revision.
 	KeepsApart bool `json:"keepsApart,omitempty"`
-	// Wide is in older traces. It changes nothing: all repairs spread as long as units last.
-	Wide bool `json:"wide,omitempty"`
 }
 
 // Separation is a rule by which the scheduler keeps a pod apart from other pods: a term of required anti-affinity, a host port, or
@@ -396,8 +388,6 @@ type Pod struct {
 	Ran         bool         `json:"ran,omitempty"`         // it has begun to work, although it may still need pulls
 	// Retrying says that its status shows a failed pull and no back-off, so the kubelet may be pulling again.
 	Retrying bool `json:"retrying,omitempty"`
-	// Restricted says that an earlier version of Pace added a required node affinity to it.
-	Restricted bool `json:"restricted,omitempty"`
 	// Prepared is the node that has pulled first for this gated pod. The pod is released to it at once.
 	Prepared core.NodeID `json:"prepared,omitempty"`
 	// AwaitsPredecessor says that the gated pod must not run beside the pod that it replaces, which is still there. The engine
@@ -503,8 +493,8 @@ type Booking struct {
 	Decision string     `json:"decision"`
 	// Node keeps a place for the pod; empty: none does.
 	Node core.NodeID `json:"node,omitempty"`
-	// Served says what the pod was released for. It is nil in older traces, where the decision tells.
-	Served *Served `json:"served,omitempty"`
+	// Served says what the pod was released for.
+	Served Served `json:"served"`
 }
 
 // Served is the Reason and cost of a release.

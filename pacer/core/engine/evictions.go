@@ -8,7 +8,6 @@ import (
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine/internal/evictions"
 	"github.com/pullpace/pace/pacer/core/engine/internal/placement"
-	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
 	"github.com/pullpace/pace/pacer/core/engine/internal/supply"
 )
 
@@ -54,7 +53,6 @@ func (x evictionPlanner) replaceWaiting() {
 		return
 	}
 	x.turn.rules.moves.reserve(&x.turn.snapshot, x.turn.rescued)
-	x.freeRestricted()
 	x.replaceSuperseded()
 	x.moveToCachedImages()
 	x.retryPulls()
@@ -68,23 +66,6 @@ func (x evictionPlanner) replaceWaitingAgain() {
 		x.replaceSuperseded()
 		x.retryPulls()
 	}
-}
-
-// restrictedFor is how long a pod may look for capacity on the nodes that an earlier version of Pace restricted it to.
-const restrictedFor = 10 * time.Second
-
-// freeRestricted evicts pods that fit on none of those nodes. Nobody can change the affinity of a pod without a gate.
-func (x evictionPlanner) freeRestricted() {
-	t := x.turn
-	var stuck []*pod
-	for _, g := range t.cluster.groupsThatAre(withoutNodes) {
-		for _, p := range g.unschedulable {
-			if p.restricted && stamp.Of(t.now).Sub(p.unschedulableSince) >= restrictedFor && x.obstacleTo(EvictUnschedulable, p) == "" {
-				stuck = append(stuck, p)
-			}
-		}
-	}
-	x.evictOldest(stuck, EvictUnschedulable)
 }
 
 // replaceSuperseded evicts pods that fail to pull for a revision which nobody wants any more. A StatefulSet waits for such a pod to

@@ -167,7 +167,7 @@ func TestATraceHasTheEvictions(t *testing.T) {
 
 func TestPausesAndOptOutsStopEveryKindOfEviction(t *testing.T) {
 	t.Parallel()
-	for _, reason := range []EvictionReason{EvictUnschedulable, EvictToCachedImage, EvictToRetryPull, EvictSuperseded} {
+	for _, reason := range []EvictionReason{EvictToCachedImage, EvictToRetryPull, EvictSuperseded} {
 		for _, lane := range []Lane{LaneNormal, LaneRepair, LaneRollback} {
 			for want, edit := range map[Obstacle]func(*Group){
 				"":                func(*Group) {},

@@ -159,22 +159,6 @@ func TestNoNodeCarriesMoreThanHalf(t *testing.T) {
 	}
 }
 
-// In older traces, the first three pods of a node only prefer it. For the fourth the scheduler is told the node.
-func TestTheSchedulerIsToldWhereAPreferenceIsTooWeak(t *testing.T) {
-	t.Parallel()
-	m := followed(100, 2, 15, 30)
-	m.follower("web", Follow{MinNodes: 3, Firm: true}, 8)
-	told := map[core.NodeID]int{}
-	for _, r := range m.decide().Releases {
-		if r.Only {
-			told[r.Node] += r.Count
-		}
-	}
-	if got := slices.Collect(maps.Values(told)); !slices.Equal(got, []int{1, 1}) {
-		t.Errorf("it is told %v, want the last of 4 pods on each of two nodes", told)
-	}
-}
-
 // A pod that replaces a lost one is never held. It goes to the node with its image, until that carries half of the
 // workload. A few nodes pull for the others.
 func TestPodsThatReplaceLostOnesFollowTheirImage(t *testing.T) {
@@ -191,9 +175,9 @@ func TestPodsThatReplaceLostOnesFollowTheirImage(t *testing.T) {
 			t.Parallel()
 			m := followed(100, 0, 15, tc.room)
 			m.observe(Event{Node: &Node{ID: "n3", Zone: "a", Images: []core.Image{"web"}}})
-			m.groupAs(Group{ID: "web", Workload: "web", Class: core.ClassRollout, Lane: LaneRepair, Follow: &Follow{MinNodes: 3, Firm: true}}, 8)
+			m.groupAs(Group{ID: "web", Workload: "web", Class: core.ClassRollout, Lane: LaneRepair, Follow: &Follow{MinNodes: 3, Nominate: true}}, 8)
 			d := m.decide()
-			if told := slices.ContainsFunc(d.Releases, func(r Release) bool { return r.Only }); told != (tc.onWarm > crowdedNode) {
+			if told := slices.ContainsFunc(d.Releases, func(r Release) bool { return r.Only }); told != (tc.onWarm > 0) {
 				t.Errorf("pods are told to go to n3: %t, with %d of them there", told, tc.onWarm)
 			}
 			pods, units := sentTo(d, "web")

@@ -209,7 +209,7 @@ func (g *grower) decideAndGo() {
 			continue
 		}
 		for _, id := range r.Pods {
-			g.observe(Event{Released: &Booking{Pod: id, Decision: d.ID}})
+			g.observe(Event{Released: new(r.Booking(id, d.ID))})
 			n := g.nodes[core.NodeID(id[len("node/"):])]
 			n.phase, n.went = PodBound, g.now
 			g.seeNode(n)

@@ -283,7 +283,6 @@ type pod struct {
 	protected   bool // it must not be evicted
 	ran         bool // it has begun to work
 	retrying    bool // its kubelet may be pulling again after a failure
-	restricted  bool // an earlier version of Pace restricted its nodes
 	terminating bool
 	foreignGate bool
 	standsBy    bool // see Pod.AwaitsPredecessor

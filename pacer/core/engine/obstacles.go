@@ -63,8 +63,6 @@ func (g *Group) ObstacleTo(reason EvictionReason, p *Pod) Obstacle {
 		return ObstaclePaused
 	case g.Owner.NeverPack:
 		return ObstacleNeverPack
-	case reason == EvictUnschedulable && !p.Ran:
-		return "" // Pace itself restricted the pod, so Pace undoes that in any mode
 	case g.Owner.System:
 		return ObstacleSystemPod
 	case g.Mode != Enforce, g.Unpaced && reason != EvictSuperseded:
@@ -134,7 +132,7 @@ func (x evictionRules) untimedObstacleTo(reason EvictionReason, p *pod) Obstacle
 		return ObstacleNoPermission
 	case reason == EvictToCachedImage && !x.abilities.Gate:
 		return ObstacleNoGate
-	case reason != EvictUnschedulable && slices.Contains(x.abilities.SuspendedIn, g.Namespace):
+	case slices.Contains(x.abilities.SuspendedIn, g.Namespace):
 		return ObstacleNoGate
 	case p.evictedAt != 0 && x.moves.isUnderWay(x.now, p.id):
 		return ObstacleUnderWay

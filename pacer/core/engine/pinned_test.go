@@ -100,7 +100,7 @@ func (j *joiner) decideAndWrite(refuse func() bool) {
 			j.t.Fatalf("%d nodes go, and %d are named", r.Count, len(r.Pods))
 		}
 		for _, id := range r.Pods {
-			j.observe(Event{Released: &Booking{Pod: id, Decision: d.ID}})
+			j.observe(Event{Released: new(r.Booking(id, d.ID))})
 		}
 	}
 	j.state = j.engine.Export()
@@ -291,7 +291,7 @@ func TestARefusedNodeTakesNothing(t *testing.T) {
 	if diff := cmp.Diff(want, d.Releases[i]); diff != "" {
 		t.Fatalf("(-want +got):\n%s", diff)
 	}
-	m.observe(Event{Released: &Booking{Pod: "node", Decision: d.ID}})
+	m.observe(Event{Released: new(d.Releases[i].Booking("node", d.ID))})
 	if got := m.decide().Accounts[0].Reserved; got != 2 {
 		t.Errorf("%d units are set aside for a node that goes, want 2", got)
 	}

@@ -21,7 +21,6 @@ func (p *pod) observe(now time.Time, seen *Pod) {
 	p.protected = seen.Protected
 	p.ran = seen.Ran
 	p.retrying = seen.Retrying
-	p.restricted = seen.Restricted
 	p.started = seen.Started
 	p.released = p.released || !seen.ReleasedAt.IsZero()
 	if p.phase != PodGated && !seen.ReleasedAt.IsZero() {

@@ -37,10 +37,7 @@ func TestNeverThrottledWhateverHappens(t *testing.T) {
 			"waitLong": func(*rapid.T) { m.advance(window / 3) },
 			"create":   func(t *rapid.T) { m.create(fmt.Sprintf("g%d", rapid.IntRange(0, 3).Draw(t, "group"))) },
 			"probe":    func(*rapid.T) { m.probe() },
-			"export": func(*rapid.T) {
-				m.trace = append(m.trace, Record{At: m.now, Export: true})
-				m.engine.Export()
-			},
+			"export":   func(*rapid.T) { m.engine.Export() },
 			"decide": func(t *rapid.T) {
 				d := m.decide()
 				checkDecision(t, m, d)

@@ -245,9 +245,9 @@ func (m *machine) carryOutWritten(t *rapid.T, d Decision, written *State) (crash
 			ids = m.held(r.Group)[:r.Count]
 		}
 		going = append(going, ids...)
-	}
-	for _, id := range going {
-		m.observe(Event{Released: &Booking{Pod: id, Decision: d.ID}})
+		for _, id := range ids {
+			m.observe(Event{Released: new(r.Booking(id, d.ID))})
+		}
 	}
 	if rapid.IntRange(0, 9).Draw(t, "killed before the write") == 0 {
 		return true

@@ -22,8 +22,6 @@ type Record struct {
 	Restore  *State          `json:"restore,omitempty"`
 	Decide   bool            `json:"decide,omitempty"`
 	Decision json.RawMessage `json:"decision,omitempty"` // what Decide answered, if known
-	// Export is only in older traces: there it put the estimate for pods without a node into the ledgers.
-	Export bool `json:"export,omitempty"`
 }
 
 // Begin is how the engine of a trace was made.
@@ -48,7 +46,7 @@ func EncodeRecord(r Record) ([]byte, error) {
 func DecodeTrace(trace []byte) ([]Record, error) {
 	var records []Record
 	for i, line := range bytes.Split(trace, []byte{'\n'}) {
-		if len(bytes.TrimSpace(line)) == 0 {
+		if len(bytes.TrimSpace(line)) == 0 || isRetiredCall(line) {
 			continue
 		}
 		r, err := decodeRecord(line)
@@ -74,14 +72,14 @@ func decodeRecord(line []byte) (Record, error) {
 		return r, fmt.Errorf("more than one record")
 	}
 	calls := 0
-	for _, set := range []bool{r.Begin != nil, r.End != "", r.Event != nil, r.Replace != nil, r.Restore != nil, r.Decide, r.Export} {
+	for _, set := range []bool{r.Begin != nil, r.End != "", r.Event != nil, r.Replace != nil, r.Restore != nil, r.Decide} {
 		if set {
 			calls++
 		}
 	}
 	switch {
 	case calls != 1:
-		return r, fmt.Errorf("want one of begin, end, event, replace, restore, decide, export, have %d", calls)
+		return r, fmt.Errorf("want one of begin, end, event, replace, restore, decide, have %d", calls)
 	case r.Decision != nil && !r.Decide:
 		return r, fmt.Errorf("a decision, and nothing was to be decided")
 	}
@@ -113,8 +111,6 @@ func (e *Engine) call(r Record) *Decision {
 		e.Replace(r.At, *r.Replace)
 	case r.Restore != nil:
 		e.Restore(r.At, *r.Restore)
-	case r.Export:
-		e.bookEstimate(e.now)
 	case r.Decide:
 		return new(e.Decide(r.At))
 	}

@@ -9,10 +9,18 @@ import (
 // retiredFields are the paths of the fields that stored traces have, and that no decision depends on.
 func retiredFields() []string {
 	paths := []string{"restore.evictions.rebalancing"}
-	for _, field := range []string{"group.follow.spare", "group.follow.rebalance", "group.follow.lasting", "group.owner.settled", "pod.moved"} {
+	for _, field := range []string{
+		"group.follow.spare", "group.follow.rebalance", "group.follow.lasting", "group.follow.stray", "group.follow.firm", "group.follow.wide",
+		"group.owner.settled", "pod.moved", "pod.restricted",
+	} {
 		paths = append(paths, "event."+field, "replace.events."+field)
 	}
 	return paths
+}
+
+// isRetiredCall reports whether a line of a trace records a call that changes nothing in the engine.
+func isRetiredCall(line []byte) bool {
+	return bytes.HasSuffix(bytes.TrimSpace(line), []byte(`,"export":true}`))
 }
 
 // withoutRetiredFields migrates a line of a trace. It leaves what is not well-formed to the decoder, which names the mistake.

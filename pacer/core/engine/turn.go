@@ -319,7 +319,7 @@ func (t *turn) releaseIndex(c *candidate, reason core.Reason) int {
 		return t.addRelease(c, next)
 	}
 	next.Node = c.targets.node(c.next).ID
-	next.Only = c.nominatesNext()
+	next.Only = c.group.Follow.Nominate
 	next.Rank = c.group.rankBeside(c.next.Pods)
 	if i, known := c.releaseTo[c.next.Index]; known && sameNaming(&t.decision.Releases[i]) && t.decision.Releases[i].Only == next.Only {
 		return i

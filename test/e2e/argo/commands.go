@@ -30,7 +30,7 @@ func commands(ctx context.Context, a argoStage, _ *suite.Report) error {
 		a.reads(4, []string{`"decision": "hold"`, `"reason": "Paused"`, "2.0 leaks"}, "check", "rollout", rolloutArg),
 		a.reads(4, []string{"state=paused", "step=1/5", "2.0 leaks"}, "rollout", rolloutArg, "--follow"),
 		// One step is released by a person. The next waits as before.
-		a.says(0, []string{"first in line", rolloutArg}, "release", rolloutArg, "--reason", "customers wait"),
+		a.says(0, []string{"first in line", rolloutArg}, "expedite", rolloutArg, "--reason", "customers wait"),
 		a.waitsAt(2),
 		a.reads(0, []string{"HELD", "Paused", "3 of 5: analysis pull-budget", "paused by admin: 2.0 leaks", "released by admin: customers wait"}, "explain", rolloutArg),
 		a.says(0, []string{"resumed", rolloutArg}, "resume", rolloutArg, "--reason", "2.0 does not"),

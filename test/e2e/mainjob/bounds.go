@@ -117,7 +117,7 @@ func releaseAllByOrder(ctx context.Context, s *stage.Stage) error {
 	if err := s.AwaitAccount(ctx, "a reading of an account that is used up", func(a v1alpha1.AccountStatus) bool { return a.Remaining <= 0 }); err != nil {
 		return err
 	}
-	return errors.Join(s.Resume(ctx), pace("release", "--all", "--reason", "we cannot wait"))
+	return errors.Join(s.Resume(ctx), pace("expedite", "--all", "--reason", "we cannot wait"))
 }
 
 // splitAtRefill splits the releases of an app into those before the registry reported pulls again

@@ -92,15 +92,11 @@ func incidentWithHelm(ctx context.Context, s *stage.Stage, r *suite.Report) erro
 		return err
 	}
 	return asNewcomer(ctx, s, r, func(n newcomer) error {
-		helm := func(verb, mode string, words ...string) error {
-			return s.Helm(ctx, verb, "pace", chart, "--namespace", v1alpha1.Namespace, "--create-namespace", "--wait", "--timeout", "3m",
-				"--set", "mode="+mode, "--set", "image="+s.Ground.Image(), "--set-file", "egress.authorities="+n.authority).Tells(0, words...)
+		install := func() error {
+			return s.Helm(ctx, "install", "pace", chart, "--namespace", v1alpha1.Namespace, "--create-namespace", "--wait", "--timeout", "3m",
+				"--set", "policy.mode=Enforce", "--set", "image="+s.Ground.Image(), "--set-file", "egress.authorities="+n.authority).Tells(0, "in Enforce mode")
 		}
-		if err := n.endIncident(ctx, func() error { return helm("install", "Enforce", "in Enforce mode") }); err != nil {
-			return err
-		}
-		// An upgrade ignores the deprecated value mode. If it replaced the policy, the later registry would not be paced.
-		if err := helm("upgrade", "Shadow", "its PacePolicy is unchanged", "policy.mode"); err != nil {
+		if err := n.endIncident(ctx, install); err != nil {
 			return err
 		}
 		return n.useLaterRegistry(ctx)

@@ -84,7 +84,7 @@ func mistakes(s *stage.Stage, unpaced string) []mistake {
 		{"missing namespace", []string{"pace", "rollout", "deploy/app", "-n", "nowhere", "--restart"}, 1, "nowhere"},
 		{"kubeconfig absent", rollout("deploy/app", "--restart", "--kubeconfig", "/nonexistent/config"), 1, "/nonexistent/config"},
 		{"missing budget", []string{"pace", "budget", "none"}, 1, "no PullBudget"},
-		{"release without a reason", []string{"pace", "release", "deploy/app", "-n", s.Name}, 2, "--reason is required"},
+		{"release without a reason", []string{"pace", "expedite", "deploy/app", "-n", s.Name}, 2, "--reason is required"},
 		{"unknown output", []string{"pace", "budget", "-o", "xml"}, 2, "unknown output format"},
 		{"unknown command", []string{"pace", "rolout"}, 2, "rollout"},
 	}

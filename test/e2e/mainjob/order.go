@@ -269,7 +269,7 @@ func firstInLine(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 			return err
 		}
 	}
-	out := s.Kubectl(ctx, "pace", "release", "deploy/urgent", "-n", s.Name, "--reason", "customers wait")
+	out := s.Kubectl(ctx, "pace", "expedite", "deploy/urgent", "-n", s.Name, "--reason", "customers wait")
 	if err := out.Tells(0, "deploy/urgent", "first in line", "the last pod starts"); err != nil {
 		return err
 	}

@@ -39,32 +39,29 @@ func chartNames(ctx context.Context, s *stage.Stage, _ *suite.Report) error {
 	return thenUninstall(ctx, s, func(chart string) error {
 		// Helm creates the namespace of the release too, and that must not cost Pace's namespace its labels.
 		beside := helmUser{stage: s, chart: chart, name: "pacing", namespace: v1alpha1.Namespace}
-		if err := installAndUpgrade(ctx, beside, "policy.mode"); err != nil {
+		if err := installAndUpgrade(ctx, beside); err != nil {
 			return err
 		}
 		if err := s.RemoveWithCRDs(ctx); err != nil {
 			return err
 		}
 		elsewhere := helmUser{stage: s, chart: chart, name: "pace", namespace: s.Name}
-		if err := installAndUpgrade(ctx, elsewhere, "mode"); err != nil {
+		if err := installAndUpgrade(ctx, elsewhere); err != nil {
 			return err
 		}
 		return errors.Join(upgradePolicyCRD(ctx, elsewhere), elsewhere.uninstall(ctx))
 	})
 }
 
-// installAndUpgrade installs in Shadow mode with the named value, and upgrades to Enforce mode.
-func installAndUpgrade(ctx context.Context, u helmUser, value string) error {
-	for _, step := range []struct {
-		value string
-		mode  v1alpha1.Mode
-	}{{value, v1alpha1.Shadow}, {"policy.mode", v1alpha1.Enforce}} {
-		if err := u.deploy(ctx, "--set", step.value+"="+string(step.mode)).Tells(0); err != nil {
+// installAndUpgrade installs in Shadow mode, and upgrades to Enforce mode.
+func installAndUpgrade(ctx context.Context, u helmUser) error {
+	for _, mode := range []v1alpha1.Mode{v1alpha1.Shadow, v1alpha1.Enforce} {
+		if err := u.deploy(ctx, "--set", "policy.mode="+string(mode)).Tells(0); err != nil {
 			return err
 		}
 		namespace := u.stage.Kubectl(ctx, "get", "namespace", v1alpha1.Namespace, "--show-labels")
 		labelled := namespace.Tells(0, "Active", "pullpace.dev/pace=proof", "pod-security.kubernetes.io/enforce=restricted")
-		if err := errors.Join(labelled, checkMode(ctx, u.stage, step.mode), checkPolicySchema(ctx, u.stage)); err != nil {
+		if err := errors.Join(labelled, checkMode(ctx, u.stage, mode), checkPolicySchema(ctx, u.stage)); err != nil {
 			return err
 		}
 	}
@@ -108,8 +105,7 @@ func chartUpgrades(ctx context.Context, s *stage.Stage, _ *suite.Report) error {
 			mode   v1alpha1.Mode
 			finds  bool
 		}{
-			{values: "registries=null,mode=Shadow", says: "--set registries=true", mode: v1alpha1.Shadow},
-			{values: "mode=Enforce", says: "its PacePolicy is unchanged", mode: v1alpha1.Shadow},
+			{values: "registries=null,policy.mode=Shadow", says: "--set registries=true", mode: v1alpha1.Shadow},
 			{values: "registries=true,policy.mode=Shadow", says: "in Shadow mode", mode: v1alpha1.Shadow, finds: true},
 			{values: "registries=null,policy.mode=Enforce", says: "in Enforce mode", mode: v1alpha1.Enforce, finds: true},
 		} {
@@ -120,14 +116,7 @@ func chartUpgrades(ctx context.Context, s *stage.Stage, _ *suite.Report) error {
 				return err
 			}
 		}
-		if err := s.RemoveWithCRDs(ctx); err != nil {
-			return err
-		}
-		// Without the subcharts, the cluster learns the kind of the policy only from the release.
-		if err := u.deploy(ctx, "--skip-crds", "--set", "mode=Shadow,namespace.create=false").Tells(0); err != nil {
-			return err
-		}
-		return checkMode(ctx, s, v1alpha1.Shadow)
+		return nil
 	})
 }
 
@@ -166,8 +155,8 @@ func chartOverPlugin(ctx context.Context, s *stage.Stage, _ *suite.Report) error
 		if err := errors.Join(u.deploy(ctx, "--set", "trace=lots").Tells(1, "trace"), checkPolicySchema(ctx, s)); err != nil {
 			return err
 		}
-		// The plugin's policy is still there, and the deprecated value must neither claim nor change it.
-		if err := u.deploy(ctx, "--set", "mode=Enforce").Tells(0, "its PacePolicy is unchanged"); err != nil {
+		// The plugin's policy is still there, and a release without policy.mode must neither claim nor change it.
+		if err := u.deploy(ctx).Tells(0, "without a PacePolicy"); err != nil {
 			return err
 		}
 		return checkMode(ctx, s, v1alpha1.Shadow)

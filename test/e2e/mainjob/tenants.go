@@ -190,7 +190,7 @@ func giveOrders(ctx context.Context, tenant, reader account, pod string) error {
 		tenant.says(ctx, 0, []string{"paused"}, "pace", "pause", "deploy/app", "--reason", "it leaks"),
 		tenant.says(ctx, 0, nil, "annotate", "deploy/app", "--overwrite", forged),
 		tenant.says(ctx, 0, []string{"resumed"}, "pace", "resume", "deploy/app", "--reason", "it does not"),
-		tenant.says(ctx, 0, []string{"released"}, "pace", "release", "pod/"+pod, "--now", "--reason", "customers wait"),
+		tenant.says(ctx, 0, []string{"released"}, "pace", "expedite", "pod/"+pod, "--now", "--reason", "customers wait"),
 		tenant.says(ctx, 1, []string{"cannot get pullbudgets"}, "pace", "pause", "budget/"+tenant.Name, "--reason", "mine"),
 	)
 	if err != nil {

@@ -182,7 +182,7 @@ func allLetGo(ctx context.Context, s *stage.Stage, _ *suite.Report) error {
 	if err != nil {
 		return err
 	}
-	if out := s.Kubectl(ctx, "pace", "release", "--all", "--now", "--reason", "we cannot wait"); out.Code != 0 {
+	if out := s.Kubectl(ctx, "pace", "expedite", "--all", "--now", "--reason", "we cannot wait"); out.Code != 0 {
 		return fmt.Errorf("letting all go: %s", out)
 	}
 	return f.awaitJoined(ctx, f.namesOf("new", 3))

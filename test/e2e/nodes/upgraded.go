@@ -32,7 +32,7 @@ const (
 	mayMiss       = 2
 )
 
-// upgraded replaces all nodes of a pool with `pace upgrade`, which is killed in the middle and started again. No pull may
+// upgraded replaces all nodes of a pool with `pace drain`, which is killed in the middle and started again. No pull may
 // be refused, and the service must keep as many pods as its PodDisruptionBudget wants.
 func upgraded(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	f, err := newFleet(ctx, s, upgradedNodes)
@@ -49,7 +49,7 @@ func upgraded(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	}); err != nil {
 		return err
 	}
-	command := []string{"pace", "upgrade", "nodepool/" + s.Name}
+	command := []string{"pace", "drain", "nodepool/" + s.Name}
 	r.Note("plan", s.Kubectl(ctx, append(command, "--dry-run")...).Stdout)
 	began := time.Now()
 	if err := f.killMidway(ctx, command, service); err != nil {

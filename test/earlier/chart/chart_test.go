@@ -29,13 +29,12 @@ const recording = "testdata/" + earlier.Released + ".yaml"
 func inputs() []string {
 	return []string{
 		"--is-upgrade",
-		"--set mode=Shadow",
-		"--set mode=Enforce --is-upgrade",
-		"--set mode=Enforce,nodeWaves=true",
+		"--set policy.mode=Shadow",
+		"--set policy.mode=Enforce --is-upgrade",
+		"--set policy.mode=Enforce,nodeWaves=true",
 		"--set policy.mode=Off,policy.maxHold=1h,policy.placement.rebalance=false",
 		"--set policy.mode=Enforce,policy.placement.rebalance=true,policy.placement.spareCopies=true",
 		"--set policy.mode=Enforce,policy.pullFirst.rollouts=WhenAtRisk",
-		"--set policy.mode=Enforce,mode=Shadow --is-upgrade",
 		"--set image=r.example/pacer:v2,imagePullSecrets[0].name=corp",
 		"--set imageRegistry=r.example/mirror/",
 		"--set egress.httpsProxy=http://proxy.example:3128,egress.noProxy=.a.example",
