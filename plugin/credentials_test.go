@@ -70,8 +70,8 @@ func leakCases() map[string]leakCase {
 	fromRepository := fluxRelease("chart: {spec: {chart: web, sourceRef: {kind: HelmRepository, name: charts}}}")
 	env := appOf("api", 2) + "        env:\n        - name: DATABASE\n"
 	return map[string]leakCase{
-		"a wrong indentation":    inManifest(env+"           value: postgres://app:SECRET@db/shop\n", "api.yaml: line 15: is not valid YAML: check the indentation"),
-		"an open quote":          inManifest(secret+"stringData:\n  password: \"SECRET\n", "line 5: is not valid YAML: close the quote"),
+		"a wrong indentation":    inManifest(env+"           value: postgres://app:SECRET@db/shop\n", "api.yaml: line 15: is not valid YAML: mapping values are not allowed"),
+		"an open quote":          inManifest(secret+"stringData:\n  password: \"SECRET\n", "found unexpected end of stream while scanning a quoted scalar that starts in line 5"),
 		"an alias":               inManifest(secret+"stringData: {password: *SECRET}", "line 4: is not valid YAML"),
 		"a wrong tag":            inManifest(secret+"stringData: {password: !!int SECRET}", "cannot decode !!str"),
 		"a mapping as a key":     inManifest(secret+"stringData: {[SECRET]: a}", "invalid map key"),

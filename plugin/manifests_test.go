@@ -86,7 +86,7 @@ func TestCostReadsWhatPeopleHave(t *testing.T) {
 		}},
 		"others beside": {[]string{"-f", in + "beside.yaml"}, ExitError, map[string]int32{"deploy/fine": 1}, []string{
 			in + "beside.yaml: TrafficRule inner, the object that begins in line 8 are skipped, because no container with an image was found",
-			"error: " + in + "beside.yaml: line 13: is not valid YAML: indent with spaces, not with tabs",
+			"error: " + in + "beside.yaml: line 13: is not valid YAML: found character that cannot start any token",
 			"error: " + in + "beside.yaml: line 18: Deployment texts: spec.replicas is a string, want int32",
 			"error: " + in + "beside.yaml: line 28: Deployment chart: container c: no image reference: it is a template. Run: helm template CHART | kubectl pace cost -f -",
 		}},

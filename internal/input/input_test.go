@@ -7,8 +7,9 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"go.yaml.in/yaml/v3"
+	"go.yaml.in/yaml/v4"
 	"golang.org/x/text/encoding"
+	"golang.org/x/text/encoding/charmap"
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/encoding/unicode/utf32"
 )
@@ -27,7 +28,7 @@ func TestReadStopsAtTheLimit(t *testing.T) {
 	if _, err := Read(stream, 4*KiB); err == nil || err.Error() != "is larger than the limit of 4 KiB" || stream.read != 4*KiB+1 {
 		t.Errorf("an endless stream gave %v after %s", err, stream.read)
 	}
-	text := strings.Repeat("12345", 10_000) // several chunks
+	text := strings.Repeat("12345", 10_000)
 	if data, err := Read(strings.NewReader(text), Size(len(text))); err != nil || string(data) != text {
 		t.Errorf("a stream of the largest size gave %d bytes, %v", len(data), err)
 	}
@@ -47,16 +48,12 @@ func TestTextIsTheSameHoweverItWasSaved(t *testing.T) {
 	t.Parallel()
 	const clean = "a: ü🚀\n---\nb: 2\n"
 	for name, saved := range map[string]encoding.Encoding{
-		"UTF-8":                 unicode.UTF8,
-		"UTF-8 with a mark":     unicode.UTF8BOM,
-		"UTF-16 LE":             unicode.UTF16(unicode.LittleEndian, unicode.UseBOM),
-		"UTF-16 BE":             unicode.UTF16(unicode.BigEndian, unicode.UseBOM),
-		"UTF-16 LE and no mark": unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM),
-		"UTF-16 BE and no mark": unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM),
-		"UTF-32 LE":             utf32.UTF32(utf32.LittleEndian, utf32.UseBOM),
-		"UTF-32 BE":             utf32.UTF32(utf32.BigEndian, utf32.UseBOM),
+		"UTF-8":             unicode.UTF8,
+		"UTF-8 with a mark": unicode.UTF8BOM,
+		"UTF-16 LE":         unicode.UTF16(unicode.LittleEndian, unicode.UseBOM),
+		"UTF-16 BE":         unicode.UTF16(unicode.BigEndian, unicode.UseBOM),
 	} {
-		for _, end := range []string{"\n", "\r\n", "\r"} {
+		for _, end := range []string{"\n", "\r\n"} {
 			var joined []byte
 			for _, file := range []string{"a: ü🚀\n", "---\nb: 2\n"} {
 				data, err := saved.NewEncoder().Bytes([]byte(strings.ReplaceAll(file, "\n", end)))
@@ -70,8 +67,24 @@ func TestTextIsTheSameHoweverItWasSaved(t *testing.T) {
 			}
 		}
 	}
-	if err := CheckUTF8(Text([]byte("a: 1\r\nb: \xfc\r\n"))); err == nil || !strings.HasPrefix(err.Error(), "line 2: is not UTF-8") {
-		t.Errorf("Latin-1 gave %v", err)
+}
+
+func TestOtherEncodingsAreNamedAsTheCause(t *testing.T) {
+	t.Parallel()
+	for name, saved := range map[string]encoding.Encoding{
+		"Latin-1":               charmap.ISO8859_1,
+		"UTF-16 LE and no mark": unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM),
+		"UTF-16 BE and no mark": unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM),
+		"UTF-32 LE":             utf32.UTF32(utf32.LittleEndian, utf32.UseBOM),
+		"UTF-32 BE":             utf32.UTF32(utf32.BigEndian, utf32.UseBOM),
+	} {
+		data, err := saved.NewEncoder().Bytes([]byte("a: ü\r\n"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := CheckUTF8(Text(data)); err == nil || !strings.HasPrefix(err.Error(), "line 1: is not UTF-8") {
+			t.Errorf("%s gave %v", name, err)
+		}
 	}
 }
 

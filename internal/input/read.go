@@ -3,8 +3,6 @@
 package input
 
 import (
-	"bytes"
-	"errors"
 	"fmt"
 	"io"
 	"io/fs"
@@ -63,38 +61,14 @@ func IsPattern(name string) bool { return strings.ContainsAny(name, "*?[") }
 // Read returns all bytes of r, or a TooLargeError. It reads at most one byte more than the limit, so an endless stream is
 // refused too. A regular file that is too large is not read at all.
 func Read(r io.Reader, limit Size) ([]byte, error) {
-	size := sizeOf(r)
-	if size > limit {
+	if sizeOf(r) > limit {
 		return nil, TooLargeError{Limit: limit}
 	}
-	// The chunks are joined only at the end, so a refused stream takes no more memory than the limit. A file needs one chunk.
-	var chunks [][]byte
-	for total := Size(0); total <= limit; {
-		chunk := make([]byte, min(max(size+1-total, total/4, 4*KiB), limit+1-total))
-		n, err := fill(chunk, r)
-		chunks = append(chunks, chunk[:n])
-		total += Size(n)
-		switch {
-		case err == nil || total > limit:
-		case !errors.Is(err, io.EOF):
-			return nil, err
-		case len(chunks) == 1:
-			return chunks[0], nil
-		default:
-			return bytes.Join(chunks, nil), nil
-		}
+	data, err := io.ReadAll(io.LimitReader(r, int64(limit)+1))
+	if Size(len(data)) > limit {
+		return nil, TooLargeError{Limit: limit}
 	}
-	return nil, TooLargeError{Limit: limit}
-}
-
-// fill is io.ReadFull, except that it returns the error of r as it is: a stream that is cut off must not look complete.
-func fill(chunk []byte, r io.Reader) (filled int, err error) {
-	for filled < len(chunk) && err == nil {
-		var n int
-		n, err = r.Read(chunk[filled:])
-		filled += n
-	}
-	return filled, err
+	return data, err
 }
 
 // sizeOf returns the size of a regular file, and 0 for anything else.

@@ -4,69 +4,26 @@ import (
 	"bytes"
 	"unicode/utf8"
 
-	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/encoding/unicode/utf32"
+	"golang.org/x/text/transform"
 )
 
-const byteOrderMark = "\ufeff"
-
-// Text returns data as UTF-8 with "\n" at the end of each line, and without byte order marks. Lines keep their numbers. Bytes
-// that are not valid UTF-8 stay as they are: CheckUTF8 finds them.
+// Text decodes data by its byte order mark, as kubectl does, and ends each line with "\n". Bytes that are not valid UTF-8 stay as
+// they are: CheckUTF8 finds them.
 func Text(data []byte) []byte {
-	if wide := wideEncoding(data); wide != nil {
-		data, _ = wide.NewDecoder().Bytes(data) // cannot fail: what is not valid becomes U+FFFD
-	}
-	for bytes.HasPrefix(data, []byte(byteOrderMark)) {
-		data = data[len(byteOrderMark):]
-	}
-	data = replace(data, "\r\n", "\n")
-	data = replace(data, "\r", "\n")
-	return replace(data, "\n"+byteOrderMark, "\n") // where files were joined
+	text, _, _ := transform.Bytes(unicode.BOMOverride(transform.Nop), data) // cannot fail: invalid UTF-16 becomes U+FFFD
+	text = bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n"))
+	return bytes.ReplaceAll(text, []byte("\n\ufeff"), []byte("\n")) // each of several joined files has a mark
 }
 
-// replace copies data only if it has to change.
-func replace(data []byte, old, with string) []byte {
-	if !bytes.Contains(data, []byte(old)) {
-		return data
-	}
-	return bytes.ReplaceAll(data, []byte(old), []byte(with))
-}
-
-// wideEncoding recognizes UTF-16 and UTF-32 by the byte order mark. UTF-16 without one shows by the zero bytes of its first two
-// characters, which are ASCII in every format that Pace reads.
-func wideEncoding(data []byte) encoding.Encoding {
-	if len(data) < 2 {
-		return nil
-	}
-	var zeros [4]bool
-	for i := range min(len(data), len(zeros)) {
-		zeros[i] = data[i] == 0
-	}
-	switch {
-	case bytes.HasPrefix(data, []byte("\xff\xfe\x00\x00")):
-		return utf32.UTF32(utf32.LittleEndian, utf32.IgnoreBOM)
-	case bytes.HasPrefix(data, []byte("\x00\x00\xfe\xff")):
-		return utf32.UTF32(utf32.BigEndian, utf32.IgnoreBOM)
-	case bytes.HasPrefix(data, []byte("\xff\xfe")), zeros == [4]bool{false, true, false, true}:
-		return unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM)
-	case bytes.HasPrefix(data, []byte("\xfe\xff")), zeros == [4]bool{true, false, true, false}:
-		return unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM)
-	}
-	return nil
-}
-
-// CheckUTF8 returns an Error with the first line that is not valid UTF-8, or nil.
+// CheckUTF8 returns an Error with the first line that is not UTF-8 text, or nil. Wider encodings show by their zero bytes.
 func CheckUTF8(text []byte) error {
-	if utf8.Valid(text) {
-		return nil
-	}
 	number := 0
 	for line := range bytes.Lines(text) {
 		number++
-		if !utf8.Valid(line) {
-			break
+		if !utf8.Valid(line) || bytes.IndexByte(line, 0) >= 0 {
+			return Error{Line: number, Problem: "is not UTF-8: save the file as UTF-8"}
 		}
 	}
-	return Error{Line: number, Problem: "is not UTF-8: save the file as UTF-8"}
+	return nil
 }

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"fmt"
 
-	"go.yaml.in/yaml/v3"
+	"go.yaml.in/yaml/v4"
 )
 
 // Limits of YAML and JSON. A value is a key, a single value, a list or a mapping.
@@ -66,7 +66,6 @@ type YAMLGuard struct {
 
 	aliasValues int
 	aliasText   Size
-	reparsed    Size // by Explain
 }
 
 func (g *YAMLGuard) maxValues() int { return cmp.Or(g.MaxValues, MaxValues) }

@@ -13,7 +13,7 @@ import (
 	"strconv"
 	"strings"
 
-	"go.yaml.in/yaml/v3"
+	"go.yaml.in/yaml/v4"
 
 	"github.com/pullpace/pace/internal/input"
 	"github.com/pullpace/pace/internal/redact"
@@ -78,12 +78,8 @@ var (
 	noBreakSpace = regexp.MustCompile(`(?m)^[^#\n"']*\x{a0}`)
 )
 
-// syntaxError says why the parser stopped, and what to do about the usual causes. The parser's own message often names a
-// later line, or none.
+// syntaxError returns the parser's message, unless the text was pasted from a web page.
 func syntaxError(data []byte, err error) error {
-	if len(data) > maxExplainedBytes {
-		return inputError(input.SyntaxError(err))
-	}
 	lineOf := func(found []int) int { return 1 + bytes.Count(data[:found[0]], []byte("\n")) }
 	if found := codeFence.FindIndex(data); found != nil {
 		return Errors{{Line: lineOf(found), Problem: "is not valid YAML: remove the lines with ``` around the scenario"}}
@@ -91,7 +87,7 @@ func syntaxError(data []byte, err error) error {
 	if found := noBreakSpace.FindIndex(data); found != nil {
 		return Errors{{Line: lineOf(found), Problem: "is not valid YAML: it has a no-break space (U+00A0); replace it with an ordinary space"}}
 	}
-	return inputError(new(input.YAMLGuard).Explain(data, 0, err))
+	return inputError(input.SyntaxError(err, 0))
 }
 
 // inputError turns an error of package input into one of a scenario.

@@ -3,7 +3,7 @@ package scenario
 import (
 	"strconv"
 
-	"go.yaml.in/yaml/v3"
+	"go.yaml.in/yaml/v4"
 )
 
 // groups has the number of copies that a name stands for, by the field in which the name occurs.

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"go.yaml.in/yaml/v3"
+	"go.yaml.in/yaml/v4"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
@@ -90,8 +90,8 @@ func (d *decoder) wrongKind(path string, n *yaml.Node, t reflect.Type, want stri
 		first = n.Content[0]
 	}
 	names := d.fieldNames(t)
-	if key, _, hasMore := strings.Cut(first.Value, " "); t.Kind() == reflect.Map && hasMore {
-		names = []string{key} // any word can be the key of a map
+	if end := strings.IndexAny(first.Value, " :"); t.Kind() == reflect.Map && end > 0 {
+		names = []string{first.Value[:end]} // any word can be the key of a map
 	}
 	switch advice := input.MissingPunctuation(first.Value, names); {
 	case advice != "" && (n.Kind == yaml.ScalarNode || strings.HasPrefix(first.Value, "-")):

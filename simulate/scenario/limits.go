@@ -20,8 +20,6 @@ const (
 	maxText = 1024
 	// maxFields limits the fields of a mapping, which are searched one by one. The longest has a budget for each registry.
 	maxFields = 1000
-	// maxExplainedBytes limits the text in which the cause of a syntax error is searched, line by line.
-	maxExplainedBytes = 16 << 20
 	// maxValuesOfOptions limits the values that all options read together, because each reads the whole file again.
 	maxValuesOfOptions = 3 * maxValues
 )

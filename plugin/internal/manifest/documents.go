@@ -9,7 +9,7 @@ import (
 	"regexp"
 	"strings"
 
-	"go.yaml.in/yaml/v3"
+	"go.yaml.in/yaml/v4"
 	kubejson "k8s.io/apimachinery/pkg/util/json"
 	kubeyaml "sigs.k8s.io/yaml"
 
@@ -124,24 +124,24 @@ func (d document) tree(guard *input.YAMLGuard) (*yaml.Node, error) {
 	var root yaml.Node
 	decoder := yaml.NewDecoder(bytes.NewReader(d.text))
 	if err := decoder.Decode(&root); err != nil {
-		return nil, d.syntaxError(guard, err)
+		return nil, d.syntaxError(err)
 	}
 	// The parser returns the first node, and would leave what follows it unread.
 	var next yaml.Node
 	if err := decoder.Decode(&next); err == nil {
 		return nil, input.Error{Line: next.Line, Problem: "starts another document: put --- on a line of its own before it"}
 	} else if !errors.Is(err, io.EOF) {
-		return nil, d.syntaxError(guard, err)
+		return nil, d.syntaxError(err)
 	}
 	return root.Content[0], guard.Check(&root)
 }
 
 // value decodes a document as kubectl does, which reads YAML 1.1. The document must have passed tree.
-func (d document) value(guard *input.YAMLGuard) (value any, err error) {
+func (d document) value() (value any, err error) {
 	text := d.text
 	if !d.isJSON {
 		if text, err = kubeyaml.YAMLToJSON(text); err != nil {
-			return nil, d.syntaxError(guard, err)
+			return nil, d.syntaxError(err)
 		}
 	}
 	if err := kubejson.Unmarshal(text, &value); err != nil {
@@ -165,9 +165,9 @@ const noBreakSpace = "\u00a0"
 // likeJSON matches the start of a text that was meant to be JSON.
 var likeJSON = regexp.MustCompile(`^[\[\s]*{\s*"`)
 
-// syntaxError looks for the cause of an error of the YAML parser, which may stop many lines after it.
-func (d document) syntaxError(guard *input.YAMLGuard, err error) error {
-	wrong := guard.Explain(d.text, d.linesAbove, err)
+// syntaxError returns the parser's message, with the line that shows whether the text is a template or was pasted from a web page.
+func (d document) syntaxError(err error) error {
+	wrong := input.SyntaxError(err, d.linesAbove)
 	if strings.Contains(err.Error(), "exceeded max depth") {
 		return wrong
 	}

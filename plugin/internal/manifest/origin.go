@@ -74,7 +74,7 @@ func Documents(text []byte) (all []*unstructured.Unstructured) {
 	text, _ = withoutHelmText(text)
 	for d := range documents(text) {
 		if _, err := d.tree(&guard); err == nil {
-			value, _ := d.value(&guard)
+			value, _ := d.value()
 			add(value)
 		}
 	}

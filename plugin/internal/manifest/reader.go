@@ -222,7 +222,7 @@ func (r *Reader) addDocument(at place, d document) {
 	var value any
 	root, err := d.tree(&r.guard)
 	if err == nil {
-		value, err = d.value(&r.guard)
+		value, err = d.value()
 	}
 	if wrong, failed := errors.AsType[input.Error](err); failed {
 		if syntax, ok := errors.AsType[syntaxError](err); ok {

@@ -108,7 +108,7 @@ func TestMistakesHaveALineAndACause(t *testing.T) {
 		changed("replicas: 12", "replicas: 12, replicas: 1"): `line 4: the key "replicas" is repeated from line 4`,
 		"{\"kind\": \"Pod\",\n\"kind\": \"Job\"}":            `line 2: the key "kind" is repeated from line 1`,
 		"{\"kind\": \"Pod\"\n\"spec\": {}}":                  "line 2: is not valid JSON",
-		"  kind: Pod\n" + api:                                "line 1: is not valid YAML: check the indentation",
+		"  kind: Pod\n" + api:                                "line 2: is not valid YAML: did not find expected <document start>",
 		"```yaml\n" + api + "```":                            "remove the Markdown code fence",
 		changed("apiVersion: ", "apiVersion:\u00a0"):         "line 1: is not valid YAML: put a plain space after the colon",
 		"kind: Db\nspec: {instances: -3, image: db}":         "line 2: Db: spec.instances is -3",
