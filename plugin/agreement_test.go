@@ -20,6 +20,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -37,7 +38,7 @@ func poolOfAgents(nodes int) []client.Object {
 
 func runningOn(node, kind string, owner client.Object, spec corev1.PodSpec) *corev1.Pod {
 	spec.NodeName = node
-	started := view.Each(spec.Containers, func(c corev1.Container) corev1.ContainerStatus {
+	started := lists.Map(spec.Containers, func(c corev1.Container) corev1.ContainerStatus {
 		return corev1.ContainerStatus{Name: c.Name, Image: c.Image, ImageID: c.Image + "@sha256:1", Ready: true, State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}
 	})
 	return &corev1.Pod{

@@ -303,7 +303,7 @@ func TestUndoOfRollout(t *testing.T) {
 
 func TestOrdersOfRollouts(t *testing.T) {
 	t.Parallel()
-	for verb, key := range map[string]string{"pause": v1alpha1.AnnotationPaused, "release": v1alpha1.AnnotationOverride} {
+	for verb, key := range map[string]string{"pause": v1alpha1.AnnotationPaused, "expedite": v1alpha1.AnnotationOverride} {
 		t.Run(verb, func(t *testing.T) {
 			t.Parallel()
 			h := newHarness(t, interceptor.Funcs{}, rollouts(t)...)
@@ -319,12 +319,12 @@ func TestOrdersOfRollouts(t *testing.T) {
 func TestReleaseAllLetsStepsGo(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, interceptor.Funcs{}, rollouts(t)...)
-	h.expect(h.run("release", "--all", "--reason", "incident 4711"), ExitOK, "rollout/web in shop first in line")
+	h.expect(h.run("expedite", "--all", "--reason", "incident 4711"), ExitOK, "rollout/web in shop first in line")
 	if text := read(h, argoObject(t, canary)).GetAnnotations()[v1alpha1.AnnotationOverride]; !strings.Contains(text, "incident 4711") {
 		t.Errorf("order %q on the rollout, want one", text)
 	}
 	h = newHarness(t, interceptor.Funcs{}, budget(0), argoObject(t, canary), argoObject(t, asking))
-	h.expect(h.run("release", "--all", "--now", "--reason", "incident 4711"), ExitOK, "rollout/web in shop was skipped", "kubectl argo rollouts promote web -n shop")
+	h.expect(h.run("expedite", "--all", "--now", "--reason", "incident 4711"), ExitOK, "rollout/web in shop was skipped", "kubectl argo rollouts promote web -n shop")
 	if read(h, argoObject(t, canary)).GetAnnotations()[v1alpha1.AnnotationOverride] != "" {
 		t.Error("an order that nobody carries out is on the rollout")
 	}

@@ -28,6 +28,7 @@ import (
 	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/pullpod"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -453,7 +454,7 @@ func TestAuditTrustsTheControllerOnlyForWhatItChecks(t *testing.T) {
 	young.CreationTimestamp = metav1.NewTime(now.Add(-10 * time.Second))
 	objects := []client.Object{selective, young, pulledOn("n1", "shop", "web", "dead.test/web:1", "login"), pulledOn("n2", "shop", "ledger", "dead.test/ledger:1")}
 	unsure := func(objects []client.Object) []string {
-		return view.Each((&auditWorld{}).cluster(t, objects...).audit(ExitUnknown).Unsure, func(u view.UnsureImage) string { return u.Image })
+		return lists.Map((&auditWorld{}).cluster(t, objects...).audit(ExitUnknown).Unsure, func(u view.UnsureImage) string { return u.Image })
 	}
 	if diff := cmp.Diff([]string{"dead.test/ledger:1", "dead.test/young:1"}, unsure(pacedCluster(objects...))); diff != "" {
 		t.Errorf("not checked (-want +got):\n%s", diff)

@@ -11,6 +11,7 @@ import (
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/cli"
 	"github.com/pullpace/pace/plugin/internal/overview"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/setup"
 	"github.com/pullpace/pace/plugin/view"
 )
@@ -61,7 +62,7 @@ func showBudgets(ctx context.Context, s *cli.Session, c client.Reader, name stri
 	case err != nil:
 		return err
 	}
-	model := view.Budgets{Items: view.Where(cluster.RowsAt(visible.Budgets, s.Env.Now()), func(row view.Budget) bool { return name == "" || row.Name == name })}
+	model := view.Budgets{Items: lists.Filter(cluster.RowsAt(visible.Budgets, s.Env.Now()), func(row view.Budget) bool { return name == "" || row.Name == name })}
 	if name != "" && len(model.Items) == 0 {
 		return fmt.Errorf("there is no PullBudget %q; run `%s budget` to list them", name, s.Program())
 	}

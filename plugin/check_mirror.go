@@ -13,11 +13,13 @@ import (
 
 	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/doctor"
 	"github.com/pullpace/pace/plugin/internal/cli"
 	"github.com/pullpace/pace/plugin/internal/inventory"
 	"github.com/pullpace/pace/plugin/internal/mirror"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -133,7 +135,7 @@ func (o *checkMirrorOptions) read(ctx context.Context, c *cluster.Cluster) (*doc
 
 // noteMissingLabel warns that --pool-label does not divide the nodes as the user expects, so that whole pools may go untested.
 func (o *checkMirrorOptions) noteMissingLabel(nodes []corev1.Node) {
-	unlabeled := len(view.Where(nodes, func(n corev1.Node) bool { return n.Labels[o.label] == "" }))
+	unlabeled := len(lists.Filter(nodes, func(n corev1.Node) bool { return n.Labels[o.label] == "" }))
 	const instead = "grouped by the default pool labels, or else count as one pool"
 	switch {
 	case o.label == "" || unlabeled == 0:
@@ -189,7 +191,7 @@ func (o *checkMirrorOptions) feasible(t *mirror.Trial, s *doctor.Snapshot) error
 // execute states what the test creates and costs, and then runs it unless this is a dry run.
 func (o *checkMirrorOptions) execute(ctx context.Context, c *cluster.Cluster, t *mirror.Trial) error {
 	pods, pulls := t.Cost()
-	o.s.Notef("The test of %s creates up to %d pods in namespace %s, one at a time, and deletes them.", view.Noun(len(t.Nodes), "node"), pods, c.Namespace)
+	o.s.Notef("The test of %s creates up to %d pods in namespace %s, one at a time, and deletes them.", prose.Plural(len(t.Nodes), "node"), pods, c.Namespace)
 	o.s.Notef("It uses up to %d pulls from %s, and leaves %s on the nodes.", pulls, o.registry, strings.Join(t.Images, " and "))
 	if len(t.Spare) > 0 {
 		o.s.Notef("If an earlier test has used these tags, it takes others.")

@@ -10,12 +10,11 @@ import (
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/cli"
 	"github.com/pullpace/pace/plugin/internal/pricing"
-	"github.com/pullpace/pace/plugin/internal/workloads"
 	"github.com/pullpace/pace/plugin/view"
 )
 
 func newCheckRollout(s *cli.Session) *cobra.Command {
-	var args workloads.Args
+	var args cli.WorkloadArgs
 	var out cli.Output
 	cmd := &cobra.Command{
 		Use:   "rollout TYPE/NAME [--image CONTAINER=IMAGE]",
@@ -34,7 +33,7 @@ func newCheckRollout(s *cli.Session) *cobra.Command {
 			return args.Target.Paced()
 		},
 		RunE: s.WithCluster(func(ctx context.Context, c *cluster.Cluster) error {
-			d, err := workloads.Read(ctx, c, args.Target)
+			d, err := cluster.ReadWorkload(ctx, c.Client, c.Namespace, args.Target)
 			if err != nil {
 				return err
 			}

@@ -12,12 +12,11 @@ import (
 	"github.com/pullpace/pace/plugin/internal/cli"
 	"github.com/pullpace/pace/plugin/internal/importer"
 	"github.com/pullpace/pace/plugin/internal/pricing"
-	"github.com/pullpace/pace/plugin/internal/workloads"
 	"github.com/pullpace/pace/plugin/view"
 )
 
 type costOptions struct {
-	workloads.Args
+	cli.WorkloadArgs
 	manifests importer.ManifestReader
 	s         *cli.Session
 	out       cli.Output
@@ -31,7 +30,7 @@ func newCost(s *cli.Session) *cobra.Command {
 		Short: "Estimate a rollout or new nodes now, against the remaining quota",
 		Long: "Estimate how many image pulls a change needs and whether they fit into the remaining quota of\n" +
 			"each registry's rate limit. The command changes nothing.\n\n" +
-			"  TYPE/NAME              all pods of a Deployment or Argo Rollout; --image sets new images\n" +
+			"  TYPE/NAME              all pods of a deploy, sts, ds or rollout; --image sets new images\n" +
 			"  -f FILE, -k DIR        every workload in the manifests, including custom resources\n" +
 			"  nodepool/NAME          new nodes, with their DaemonSets and the pending pods that fit on them\n" +
 			"  upgrade nodepool/NAME  the replacement of all nodes in a pool, including the pods that move to new nodes\n\n" +
@@ -78,6 +77,8 @@ func (o *costOptions) complete(cmd *cobra.Command, args []string) error {
 		return cli.Usagef("upgrade requires nodepool/NAME; usage: %s", cmd.UseLine())
 	case cmd.Flags().Changed("nodes") || cmd.Flags().Changed("pool-label"):
 		return cli.Usagef("--nodes and --pool-label require nodepool/NAME; usage: %s", cmd.UseLine())
+	case !inFiles && o.Target.Kind.IsSet():
+		return nil
 	case !inFiles:
 		return o.Target.Paced()
 	}
@@ -96,21 +97,21 @@ func (o *costOptions) run(ctx context.Context, c *cluster.Cluster) error {
 	}
 	priced := o.manifests.WorkloadsIn(c.Namespace)
 	if len(priced) == 0 {
-		w, err := workloads.Read(ctx, c, o.Target)
+		w, err := cluster.ReadWorkload(ctx, c.Client, c.Namespace, o.Target)
 		if err != nil {
 			return err
 		}
-		priced = []workloads.Workload{w}
+		priced = []*cluster.Workload{w}
 	}
 	for _, w := range priced {
 		w.Namespace = cmp.Or(w.Namespace, c.Namespace)
-		if w.Argo != nil && len(w.Spec.Template.Spec.Containers) == 0 {
+		if w.Argo != nil && len(w.Template.Spec.Containers) == 0 {
 			// The pods of this Rollout are described by a Deployment in the cluster, not in the files.
 			source, err := cluster.DeploymentOf(ctx, c.Client, w.Namespace, w.Argo.Source)
 			if err != nil {
 				return err
 			}
-			w.Spec.Template = source.Spec.Template
+			w.Template = &source.Spec.Template
 		}
 	}
 	if err := o.SetImages(priced...); err != nil {

@@ -10,10 +10,10 @@ import (
 	"github.com/pullpace/pace/internal/registries"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
-	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/cli"
 	"github.com/pullpace/pace/plugin/internal/importer"
 	"github.com/pullpace/pace/plugin/internal/manifest"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate/report"
 )
@@ -21,7 +21,7 @@ import (
 // priceFiles prices what the files tell alone: the images, and the pulls if each pod starts on a node that lacks them.
 func (o *costOptions) priceFiles() error {
 	files := o.manifests.Reader.Result(*o.s.Flags.Namespace)
-	if err := o.SetImages(view.Each(files.Workloads, importer.WorkloadFromFile)...); err != nil {
+	if err := o.SetImages(lists.Map(files.Workloads, importer.WorkloadFromFile)...); err != nil {
 		return err
 	}
 	cost := filesCost(files)
@@ -39,39 +39,39 @@ func filesCost(files manifest.Result) view.FilesCost {
 	withLogin := map[string]int64{}
 	var unknown []string
 	for _, w := range files.Workloads {
-		d := w.Deployment
-		objects[d.Namespace+"/"+d.Kind+"/"+d.Name] = true // the pods of one object may be several workloads
+		d := w.Description
+		objects[d.Namespace+"/"+string(d.Kind)+"/"+d.Name] = true // the pods of one object may be several workloads
 		unknown = append(unknown, w.Unknown()...)
 		byHost.addUnpriced(w.Unpriced)
-		for _, pull := range inspect.Pulls(&d.Spec.Template.Spec) {
+		for _, pull := range inspect.Pulls(&d.Template.Spec) {
 			r := byHost.of(pull.Host)
 			if !images[pull.Image] {
 				images[pull.Image] = true
 				r.Images = append(r.Images, string(pull.Image))
 			}
-			pods := int64(cluster.Replicas(d))
-			if cluster.Kind(d.Kind) == cluster.DaemonSet {
+			pods := int64(d.Replicas)
+			if d.Kind.RunsOnEachNode() {
 				pods = 1 // at least
 				r.EachNode++
 				r.EachNodeImages = append(r.EachNodeImages, string(pull.Image))
 			} else {
 				r.Pulls += pods
 			}
-			if pull.Host == r.Registry && files.Surroundings.MayLogIn(d.Namespace, &d.Spec.Template.Spec, pull.Host) {
+			if pull.Host == r.Registry && files.Surroundings.MayLogIn(d.Namespace, &d.Template.Spec, pull.Host) {
 				withLogin[r.Registry] += pods
 			}
 		}
 	}
 	byHost.addUnpriced(files.Unpriced)
 	for _, r := range byHost {
-		r.EachNodeImages = distinct(r.EachNodeImages)
+		r.EachNodeImages = lists.Distinct(r.EachNodeImages)
 		r.OverLimit = overLimit(*r, withLogin[r.Registry], files.Surroundings.Budgets)
 	}
 	return view.FilesCost{
 		Workloads:  len(objects),
 		Images:     len(images),
-		Registries: view.Each(slices.Sorted(maps.Keys(byHost)), func(host string) view.FilesRegistry { return *byHost[host] }),
-		Unknown:    distinct(append(unknown, files.LeftOut...)),
+		Registries: lists.Map(slices.Sorted(maps.Keys(byHost)), func(host string) view.FilesRegistry { return *byHost[host] }),
+		Unknown:    lists.Distinct(append(unknown, files.LeftOut...)),
 		More:       files.More,
 	}
 }
@@ -119,14 +119,4 @@ func (all filesRegistries) addUnpriced(images []manifest.Unpriced) {
 		r := all.of(u.Registry)
 		r.Unpriced = append(r.Unpriced, view.UnpricedImage{Image: u.Image, Where: u.Where})
 	}
-}
-
-// distinct removes repeated texts and keeps the order. Unlike view.AppendNew it takes linear time.
-func distinct(texts []string) []string {
-	seen := map[string]bool{}
-	return slices.DeleteFunc(texts, func(text string) bool {
-		repeated := seen[text]
-		seen[text] = true
-		return repeated
-	})
 }

@@ -19,6 +19,7 @@ import (
 
 	"github.com/pullpace/pace/internal/input"
 	"github.com/pullpace/pace/plugin/cluster"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -155,7 +156,7 @@ func TestCostFindsImagesBesideTemplatesAndVersions(t *testing.T) {
 		if err := json.Unmarshal(h.out.Bytes(), &got); err != nil || len(got.Registries) != 1 {
 			t.Fatalf("%s: %v: %s", name, err, h.out.String())
 		}
-		want := view.Each(tc.images, func(image string) string { return "docker.io/" + image })
+		want := lists.Map(tc.images, func(image string) string { return "docker.io/" + image })
 		if r := got.Registries[0]; r.Pulls != tc.pulls || !cmp.Equal(r.Images, want) || !got.More {
 			t.Errorf("%s: %d pulls of %v, and maybe more: %t; want %d of %v, and maybe more", name, r.Pulls, r.Images, got.More, tc.pulls, want)
 		}

@@ -276,6 +276,36 @@ func TestCostNamesQuotas(t *testing.T) {
 	}
 }
 
+// A StatefulSet deletes each pod before it creates the next one, so only a new one needs room in a ResourceQuota.
+func TestCostCountsNoSurgeForAStatefulSet(t *testing.T) {
+	t.Parallel()
+	const manifest = "{apiVersion: apps/v1, kind: StatefulSet, metadata: {name: %s}, spec: {replicas: 3, selector: {matchLabels: {app: db}}, " +
+		"template: {metadata: {labels: {app: db}}, spec: {containers: [{name: db, image: 'acme/db:2'}]}}}}"
+	set := &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "db"}}
+	set.Spec.Replicas, set.Spec.Template.Spec.Containers = new(int32(3)), []corev1.Container{{Name: "db", Image: "acme/db:1"}}
+	for name, tc := range map[string]struct {
+		args []string
+		file string
+		want int32
+	}{
+		"by its name":   {args: []string{"sts/db", "--image", "db=acme/db:2"}},
+		"from a file":   {args: []string{"-f", "-"}, file: "db"},
+		"a further one": {args: []string{"-f", "-"}, file: "cache", want: 3},
+	} {
+		h := newHarness(t, interceptor.Funcs{}, append(withAPI(func(*appsv1.Deployment) {}), set.DeepCopy(), budget(50), node("a", 0),
+			resourceQuota("pods", amounts("pods", "10"), amounts("pods", "10")))...)
+		h.env.In = strings.NewReader(fmt.Sprintf(manifest, tc.file))
+		h.expect(h.run(append([]string{"cost", "-o", "json"}, tc.args...)...), ExitOK)
+		var cost view.Cost
+		if err := json.Unmarshal(h.out.Bytes(), &cost); err != nil {
+			t.Fatal(err)
+		}
+		if cost.Replicas != 3 || cost.Surge != tc.want || len(cost.Quotas) != 1 || cost.Quotas[0].Fits != (tc.want == 0) {
+			t.Errorf("%s: %d pods, a surge of %d and %+v, want 3 pods and a surge of %d", name, cost.Replicas, cost.Surge, cost.Quotas, tc.want)
+		}
+	}
+}
+
 func TestCheckPaused(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, interceptor.Funcs{}, annotated(v1alpha1.AnnotationPaused, `{"by":"kim","reason":"leaks"}`)...)

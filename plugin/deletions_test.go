@@ -24,6 +24,7 @@ import (
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/wording"
 	"github.com/pullpace/pace/plugin/cluster"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -229,7 +230,7 @@ func TestAHeldRecreateRolloutHasNotFailedAndHasNoNewPod(t *testing.T) {
 	}
 	// The new template has no revision yet, so a plain undo would go to revision 1.
 	h.expect(h.run("explain", "deploy/api"), ExitOK, "kubectl rollout undo deploy/api -n shop --to-revision=2")
-	if err := cluster.Undo(t.Context(), h.client, read(h, deployment("api"))); err != nil {
+	if err := cluster.Undo(t.Context(), h.client, cluster.Describe(read(h, deployment("api")))); err != nil {
 		t.Fatal(err)
 	}
 	if got := read(h, deployment("api")).Spec.Template.Spec.Containers[0].Image; got != "docker.io/acme/api:revision-2" {
@@ -309,12 +310,12 @@ func TestUninstallEndsHeldDeletionsRightAfterTheWebhook(t *testing.T) {
 	hooks := interceptor.Funcs{
 		Delete: func(ctx context.Context, c client.WithWatch, obj client.Object, opts ...client.DeleteOption) error {
 			if kind := obj.GetObjectKind().GroupVersionKind().Kind; kind == "MutatingWebhookConfiguration" || kind == "Deployment" {
-				order = view.AppendNew(order, kind)
+				order = lists.AppendNew(order, kind)
 			}
 			return c.Delete(ctx, obj, opts...)
 		},
 		Patch: func(ctx context.Context, c client.WithWatch, obj client.Object, p client.Patch, opts ...client.PatchOption) error {
-			order = view.AppendNew(order, obj.GetName())
+			order = lists.AppendNew(order, obj.GetName())
 			return c.Patch(ctx, obj, p, opts...)
 		},
 	}

@@ -13,6 +13,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/pullpace/pace/internal/kube/workload"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/doctor"
 	"github.com/pullpace/pace/plugin/internal/cli"
@@ -102,7 +103,7 @@ func (o *doctorOptions) complete(cmd *cobra.Command, args []string) (err error) 
 		o.statedLimit = &doctor.Limit{Pulls: n, Window: d, CountsRequests: countsRequests}
 	}
 	for _, arg := range args {
-		o.target, err = cli.ParseTarget(arg, "doctor", cluster.Deployment, cluster.Rollout, cluster.StatefulSet, cluster.DaemonSet, cluster.ReplicaSet, cluster.Job, cluster.CronJob, cluster.Pod, cluster.Node)
+		o.target, err = cli.ParseTarget(arg, "doctor", append(cluster.RollingKinds(), cluster.ReplicaSet, cluster.Job, cluster.CronJob, cluster.Pod, cluster.Node)...)
 		if err == nil && o.all && o.target.Kind != cluster.Node {
 			return cli.Usagef("%s is in one namespace, so use -n instead of --all-namespaces", o.target)
 		}
@@ -211,7 +212,7 @@ func (o *doctorOptions) addReplay(ctx, replayCtx context.Context, snapshot *doct
 			diagnosis.Fixes[run.Fix-1].Replay = figures
 		case figures.Throttled == 0:
 			replay.Not = fmt.Sprintf("a rate limit of %d per %s would not have throttled %s, so the real limit is lower or other clients used the quota; specify the real limit with --limit", replay.Limit, time.Duration(replay.WindowSeconds*float64(time.Second)),
-				view.ByCount(replay.Pods, "this pod", fmt.Sprintf("these %d pods", replay.Pods)))
+				prose.ByCount(replay.Pods, "this pod", fmt.Sprintf("these %d pods", replay.Pods)))
 			return nil
 		default:
 			replay.AsItIs = figures

@@ -8,6 +8,7 @@ import (
 
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/copies"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -22,7 +23,7 @@ func (u *poolUpgrade) warnOfNodeOnlyImages(ctx context.Context) view.NodeOnlyIma
 	if err != nil {
 		u.s.Notef("warning: cannot tell which images the old nodes run: %v", u.s.ExplainError(err))
 	}
-	old := view.Where(u.pool.Nodes, func(n corev1.Node) bool { return !n.CreationTimestamp.After(u.until) })
+	old := lists.Filter(u.pool.Nodes, func(n corev1.Node) bool { return !n.CreationTimestamp.After(u.until) })
 	images := copies.OnReplaced(budgets, pods, copies.ReadIdle(ctx, u.cluster.Client, budgets), old)
 	for _, image := range images.LostImages {
 		u.s.Notef("warning: %s", image.Summary)

@@ -27,6 +27,7 @@ import (
 	"github.com/pullpace/pace/plugin/internal/cli"
 	"github.com/pullpace/pace/plugin/internal/inventory"
 	"github.com/pullpace/pace/plugin/internal/pricing"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/upgrade"
 	"github.com/pullpace/pace/plugin/view"
 )
@@ -236,7 +237,7 @@ func (u *poolUpgrade) affordable(ctx context.Context, now *upgrade.Cluster) (nod
 	for i := range now.Pods {
 		busy[now.Pods[i].Spec.NodeName] = busy[now.Pods[i].Spec.NodeName] || workload.Moves(&now.Pods[i])
 	}
-	pool.Nodes = view.Where(now.Nodes, func(n corev1.Node) bool { return now.Pool(&n) && gate.IsOld(&n) && busy[n.Name] })
+	pool.Nodes = lists.Filter(now.Nodes, func(n corev1.Node) bool { return now.Pool(&n) && gate.IsOld(&n) && busy[n.Name] })
 	in, _, err := pricing.ToQuoteNodes(ctx, u.s, inventory.New(u.cluster), pool, pricing.NodeFlags{Nodes: len(pool.Nodes), Upgrade: true})
 	if err != nil {
 		return 0, err.Error()
@@ -291,7 +292,7 @@ func (u *poolUpgrade) show(steps []upgrade.Step) error {
 		}
 	}
 	last := u.shown.Nodes
-	u.shown.At, u.shown.Nodes = u.s.Env.Now(), view.Each(steps, func(s upgrade.Step) view.OldNode { return s.OldNode })
+	u.shown.At, u.shown.Nodes = u.s.Env.Now(), lists.Map(steps, func(s upgrade.Step) view.OldNode { return s.OldNode })
 	for _, n := range last {
 		if !slices.ContainsFunc(u.shown.Nodes, func(o view.OldNode) bool { return o.Name == n.Name }) {
 			n.State, n.Why, n.NoRoom = view.NodeGone, "", false

@@ -23,7 +23,7 @@ import (
 	"github.com/pullpace/pace/plugin/internal/holds"
 	"github.com/pullpace/pace/plugin/internal/order"
 	"github.com/pullpace/pace/plugin/internal/pricing"
-	"github.com/pullpace/pace/plugin/internal/workloads"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -66,7 +66,7 @@ func newExpedite(s *cli.Session) *cobra.Command {
 			if o.all {
 				return o.releaseAll(cmd.Context())
 			}
-			t, err := cli.ParseTarget(args[0], cmd.Name(), cluster.Deployment, cluster.StatefulSet, cluster.DaemonSet, cluster.Rollout, cluster.Job, cluster.Pod, cluster.Node)
+			t, err := cli.ParseTarget(args[0], cmd.Name(), append(cluster.RollingKinds(), cluster.Job, cluster.Pod, cluster.Node)...)
 			if err != nil {
 				return err
 			}
@@ -131,7 +131,7 @@ func (o *releaseOptions) releaseOne(ctx context.Context, t cluster.Target) error
 }
 
 // rollsOut reports whether a kind replaces its pods by itself, so that an order on it applies to its pods and deletions.
-func rollsOut(k cluster.Kind) bool { return k == cluster.Deployment || workloads.DeletesFirst(k) }
+func rollsOut(k cluster.Kind) bool { return k == cluster.Deployment || k.IsSet() }
 
 // addExpectedStart adds when the object starts now that it is first in line. With --now that is the time which it
 // would have waited for. The controller needs a moment to write it down.
@@ -177,7 +177,7 @@ func (o *releaseOptions) releaseObject(ctx context.Context, t cluster.Target, ob
 		if t.Kind != cluster.Node || !apierrors.IsConflict(err) || try == 10 {
 			return err
 		}
-		if obj, err = workloads.GetObject(ctx, o.Cluster.Client, "", t); err != nil {
+		if obj, err = cluster.GetObject(ctx, o.Cluster.Client, "", t); err != nil {
 			return err
 		}
 	}
@@ -197,7 +197,7 @@ func (o *releaseOptions) releaseAll(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		obj, err := workloads.GetObject(ctx, o.Cluster.Client, group.Namespace, t)
+		obj, err := cluster.GetObject(ctx, o.Cluster.Client, group.Namespace, t)
 		if err == nil {
 			err = o.releaseObject(ctx, t, obj)
 		}
@@ -227,7 +227,7 @@ func (o *releaseOptions) heldGroups(ctx context.Context) ([]view.HeldGroup, erro
 	if err := cmp.Or(o.skipForbidden("held nodes", nodesErr), o.skipForbidden("steps of rollouts that wait", stepsErr), err); err != nil {
 		return nil, err
 	}
-	groups := view.Each(nodes, func(n view.HeldNode) view.HeldGroup { return view.HeldGroup{Workload: "node/" + n.Name} })
+	groups := lists.Map(nodes, func(n view.HeldNode) view.HeldGroup { return view.HeldGroup{Workload: "node/" + n.Name} })
 	for _, s := range steps {
 		switch t, _ := cluster.ParseTarget(s.Workload); {
 		case s.Step == workload.StepHealth: // this step waits for its pods to pull, not for Pace

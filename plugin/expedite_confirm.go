@@ -14,9 +14,9 @@ import (
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/holds"
-	"github.com/pullpace/pace/plugin/view"
 )
 
 // The controller carries out an order within a second. If it releases nothing for confirmTries polls, which is 5 s, the
@@ -61,7 +61,7 @@ func (o *releaseOptions) confirmReleases(ctx context.Context) error {
 		if err := o.releaseAsUser(ctx, entry.Namespace, t, held); err != nil {
 			return err
 		}
-		entry.Note = "The controller did not release " + view.Noun(len(held), "object") + ", so this command did, with your permissions."
+		entry.Note = "The controller did not release " + prose.Plural(len(held), "object") + ", so this command did, with your permissions."
 	}
 	return nil
 }

@@ -2,6 +2,7 @@ package plugin
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -39,7 +40,7 @@ func newExplain(s *cli.Session) *cobra.Command {
 			if !strings.Contains(word, "/") {
 				word = "pod/" + word
 			}
-			target, err = cli.ParseTarget(word, "explain", cluster.Pod, cluster.Node, cluster.Deployment, cluster.StatefulSet, cluster.DaemonSet, cluster.Rollout, cluster.Job)
+			target, err = cli.ParseTarget(word, "explain", slices.Concat([]cluster.Kind{cluster.Pod, cluster.Node}, cluster.RollingKinds(), []cluster.Kind{cluster.Job})...)
 			return err
 		},
 		RunE: s.WithCluster(func(ctx context.Context, c *cluster.Cluster) error {

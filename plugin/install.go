@@ -32,6 +32,7 @@ import (
 	"github.com/pullpace/pace/plugin/internal/cli"
 	"github.com/pullpace/pace/plugin/internal/installation"
 	"github.com/pullpace/pace/plugin/internal/inventory"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/setup"
 	"github.com/pullpace/pace/plugin/view"
 )
@@ -291,7 +292,7 @@ func (o *installOptions) preview(ctx context.Context) error {
 	}
 	model.FindsNone = o.override.WithoutRegistries
 	model.Notes = slices.Concat(model.Notes, o.nodeHoldNotes(), o.disruptionNotes(), o.pullFirstNotes())
-	model.Objects = view.Each(objects, func(obj *unstructured.Unstructured) view.Applied { return setup.Applied(obj, "would apply") })
+	model.Objects = lists.Map(objects, func(obj *unstructured.Unstructured) view.Applied { return setup.Applied(obj, "would apply") })
 	return cli.Show(o.s, o.out, model, view.InstallPage)
 }
 

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/google/go-containerregistry/pkg/v1"
+	v1 "github.com/google/go-containerregistry/pkg/v1"
 	"github.com/spf13/pflag"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -20,6 +20,7 @@ import (
 
 	"github.com/pullpace/pace/manifests"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/image"
 	"github.com/pullpace/pace/plugin/internal/cli"
@@ -226,7 +227,7 @@ func (o *installOptions) loadImage(ctx context.Context, c *cluster.Cluster, node
 		return fmt.Errorf("%s: %w: %s", tool, err, strings.TrimSpace(string(printed)))
 	}
 	if lacking := o.nodesWithout(ctx, c, nodes, ref); len(lacking) > 0 {
-		return fmt.Errorf("%s could not load the image into %s: %s. Use --push with a registry that all nodes can reach", tool, view.Few(lacking, 10), cmp.Or(strings.TrimSpace(string(printed)), "it gave no reason"))
+		return fmt.Errorf("%s could not load the image into %s: %s. Use --push with a registry that all nodes can reach", tool, prose.Few(lacking, 10), cmp.Or(strings.TrimSpace(string(printed)), "it gave no reason"))
 	}
 	return nil
 }

@@ -13,8 +13,9 @@ import (
 
 	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/proof"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/plugin/cluster"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/plugin/lists"
 )
 
 // nodesAnswerWithin is how long nodes may take to say whether they have an image.
@@ -57,8 +58,8 @@ func (o *installOptions) nodesWithout(ctx context.Context, c *cluster.Cluster, n
 		})
 	}
 	if wait.Interrupted(err) {
-		silent := view.Each(asked, func(pod *corev1.Pod) string { return pod.Spec.NodeName })
-		err = fmt.Errorf("%s did not report the image within %s", view.Few(silent, 10), nodesAnswerWithin)
+		silent := lists.Map(asked, func(pod *corev1.Pod) string { return pod.Spec.NodeName })
+		err = fmt.Errorf("%s did not report the image within %s", prose.Few(silent, 10), nodesAnswerWithin)
 	}
 	if err != nil {
 		o.s.Notef("Pace could not check whether all nodes have the image: %v", err)

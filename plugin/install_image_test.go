@@ -26,7 +26,7 @@ import (
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/plugin/cluster"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/plugin/lists"
 )
 
 // programFor returns the shortest program for Linux on a machine.
@@ -119,7 +119,7 @@ func TestInstallCompilesTheControllerForTheNodes(t *testing.T) {
 		"a plugin for Windows":   {[]byte("MZ"), []string{"amd64"}, []string{"amd64"}},
 		"and nodes are not seen": {[]byte("MZ"), nil, []string{"amd64", "arm64"}},
 	} {
-		h := bringer(t, "", view.Each(tc.nodes, func(architecture string) client.Object { return linuxNode(architecture, architecture) })...)
+		h := bringer(t, "", lists.Map(tc.nodes, func(architecture string) client.Object { return linuxNode(architecture, architecture) })...)
 		h.env.Program = func() ([]byte, error) { return tc.plugin, nil }
 		var compiled []string
 		h.env.Compile = func(_ context.Context, version, architecture string) ([]byte, error) {

@@ -60,7 +60,7 @@ func serverSideApply(available bool) interceptor.Funcs {
 			return err
 		}
 		for _, d := range deployments.Items {
-			n := cluster.Replicas(&d)
+			n := cluster.Describe(&d).Replicas
 			d.Status = appsv1.DeploymentStatus{Replicas: n, UpdatedReplicas: n, ReadyReplicas: n, AvailableReplicas: n, ObservedGeneration: d.Generation}
 			if err := c.Status().Update(ctx, &d); err != nil {
 				return err

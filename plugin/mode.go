@@ -18,9 +18,11 @@ import (
 
 	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/cli"
 	"github.com/pullpace/pace/plugin/internal/inventory"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -152,8 +154,8 @@ func (o *modeOptions) read(ctx context.Context) (err error) {
 	for _, p := range o.selected() {
 		row := view.PolicyMode{Name: p.Name, Mode: string(modeOf(p)), Manager: managerOf(&p)}
 		if namespacesRead {
-			reached := view.Where(o.namespaces, func(ns corev1.Namespace) bool { return slices.Contains(allEnforced.EnforcedBy(&ns), p.Name) })
-			row.Namespaces = view.Each(reached, func(ns corev1.Namespace) string { return ns.Name })
+			reached := lists.Filter(o.namespaces, func(ns corev1.Namespace) bool { return slices.Contains(allEnforced.EnforcedBy(&ns), p.Name) })
+			row.Namespaces = lists.Map(reached, func(ns corev1.Namespace) string { return ns.Name })
 		}
 		o.model.Policies = append(o.model.Policies, row)
 	}
@@ -174,7 +176,7 @@ func (o *modeOptions) readController(ctx context.Context) (err error) {
 func (o *modeOptions) unseen(err error, things string) error {
 	var notes []string
 	err = cluster.Unseen(err, &notes, things+", because you lack the permission to read them")
-	o.model.Unknown = view.AppendNew(o.model.Unknown, notes...)
+	o.model.Unknown = lists.AppendNew(o.model.Unknown, notes...)
 	return err
 }
 
@@ -182,13 +184,13 @@ func (o *modeOptions) isSelected(p v1alpha1.PacePolicy) bool {
 	return len(o.names) == 0 || slices.Contains(o.names, p.Name)
 }
 
-func (o *modeOptions) selected() []v1alpha1.PacePolicy { return view.Where(o.policies, o.isSelected) }
+func (o *modeOptions) selected() []v1alpha1.PacePolicy { return lists.Filter(o.policies, o.isSelected) }
 
 func modeOf(p v1alpha1.PacePolicy) v1alpha1.Mode { return cmp.Or(p.Spec.Mode, v1alpha1.Enforce) }
 
 // withMode returns the policies as they would be if some of them had another mode.
 func withMode(policies []v1alpha1.PacePolicy, mode v1alpha1.Mode, changes func(v1alpha1.PacePolicy) bool) []v1alpha1.PacePolicy {
-	return view.Each(policies, func(p v1alpha1.PacePolicy) v1alpha1.PacePolicy {
+	return lists.Map(policies, func(p v1alpha1.PacePolicy) v1alpha1.PacePolicy {
 		p.Spec.Mode = modeOf(p)
 		if changes(p) {
 			p.Spec.Mode = mode
@@ -212,8 +214,8 @@ func (o *modeOptions) plan(ctx context.Context) error {
 		return o.planRelease(ctx)
 	}
 	if len(o.policies) > 1 && len(o.names) == 0 {
-		names := view.Each(o.policies, func(p v1alpha1.PacePolicy) string { return p.Name })
-		return cli.Usagef("the cluster has several PacePolicies (%s); name those to enforce with --policy", view.Few(names, 10))
+		names := lists.Map(o.policies, func(p v1alpha1.PacePolicy) string { return p.Name })
+		return cli.Usagef("the cluster has several PacePolicies (%s); name those to enforce with --policy", prose.Few(names, 10))
 	}
 	if !o.dry.On() {
 		if err := o.s.CheckController(o.controller); err != nil {
@@ -290,7 +292,7 @@ func (o *modeOptions) settle(ctx context.Context) (bool, error) {
 		return false, err
 	}
 	isObserved := true
-	for _, p := range view.Where(policies, o.isSelected) {
+	for _, p := range lists.Filter(policies, o.isSelected) {
 		if modeOf(p) != o.wanted {
 			return false, fmt.Errorf("another client has set PacePolicy %s to %s mode since. If a tool syncs the policy, suspend it, and run this command again", p.Name, modeOf(p))
 		}

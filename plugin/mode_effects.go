@@ -11,6 +11,7 @@ import (
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/installation"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -20,7 +21,7 @@ func (o *modeOptions) planEffects(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	registries := view.AppendNew([]string{}, view.Each(budgets, func(b v1alpha1.PullBudget) string { return core.RegistryHost(b.Spec.Registry) })...)
+	registries := lists.AppendNew([]string{}, lists.Map(budgets, func(b v1alpha1.PullBudget) string { return core.RegistryHost(b.Spec.Registry) })...)
 	granted, err := o.grantedRoles(ctx, manifests.Evictions, manifests.PrePulls, manifests.Disruption, installation.NodeWavesRole)
 	if err != nil {
 		return err

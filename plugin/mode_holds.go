@@ -21,7 +21,9 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/plugin/cluster"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/setup"
 	"github.com/pullpace/pace/plugin/view"
 )
@@ -46,7 +48,7 @@ func (o *modeOptions) planRelease(ctx context.Context) error {
 	}
 	o.model.Held = &holds.counts
 	if holds.prePullPods > 0 {
-		o.model.Notes = append(o.model.Notes, fmt.Sprintf("your PrePulls go on in every mode, and keep %s gated until there is quota. To stop one, delete it", view.Noun(holds.prePullPods, "pre-pull pod")))
+		o.model.Notes = append(o.model.Notes, fmt.Sprintf("your PrePulls go on in every mode, and keep %s gated until there is quota. To stop one, delete it", prose.Plural(holds.prePullPods, "pre-pull pod")))
 	}
 	after := withMode(o.policies, o.wanted, o.isSelected)
 	for _, p := range after {
@@ -85,7 +87,7 @@ func (o *modeOptions) settleHolds(ctx context.Context, isObserved bool) (bool, e
 		return false, o.endHolds(ctx, holds.objects)
 	case len(holds.objects) > 0:
 		o.s.Progressf("waiting for the controller to release %s", holds.counts)
-		return false, o.endHolds(ctx, view.Where(holds.objects, hasForeignGate))
+		return false, o.endHolds(ctx, lists.Filter(holds.objects, hasForeignGate))
 	case !isObserved && o.model.ControllerWorks:
 		return false, nil // it may still hold further pods
 	}

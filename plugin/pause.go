@@ -6,11 +6,11 @@ import (
 	"github.com/spf13/cobra"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/cli"
 	"github.com/pullpace/pace/plugin/internal/order"
-	"github.com/pullpace/pace/plugin/internal/workloads"
 )
 
 func newPause(s *cli.Session) *cobra.Command {
@@ -30,7 +30,7 @@ func newPause(s *cli.Session) *cobra.Command {
 			`pause budget/hub --reason "registry maintenance"`,
 		),
 	}, func(ctx context.Context, t cluster.Target, obj client.Object) error {
-		if (workloads.DeletesFirst(t.Kind) || workloads.IsRecreate(obj)) && workloads.PullFirstOf(ctx, o.Cluster.Client, obj) == "" {
+		if (t.Kind.IsSet() || workload.DeletesAllFirst(obj)) && cluster.PullFirstOf(ctx, o.Cluster.Client, obj) == "" {
 			s.Notef("Warning: pullFirst is not in effect for %s, so the pause does not stop its rollout", t)
 		}
 		return o.Patch(ctx, t, obj, "paused", func(obj client.Object) bool {

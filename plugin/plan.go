@@ -13,6 +13,7 @@ import (
 	"github.com/pullpace/pace/plugin/internal/importer"
 	"github.com/pullpace/pace/plugin/internal/margin"
 	"github.com/pullpace/pace/plugin/internal/simulation"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate"
 	"github.com/pullpace/pace/simulate/report"
@@ -140,7 +141,7 @@ func (o *planOptions) run(ctx context.Context) error {
 		}
 	}
 	// The answer says more about lost images than the assumption, which would also leave the other pulls without a verdict.
-	sc.Spec.Assumptions = view.Where(sc.Spec.Assumptions, func(a scenario.Assumption) bool { return a.Code != importer.LostImagesCode })
+	sc.Spec.Assumptions = lists.Filter(sc.Spec.Assumptions, func(a scenario.Assumption) bool { return a.Code != importer.LostImagesCode })
 	simulation.NoteMemory(o.Session, sc.Metadata.Name, simulation.MemoryFor(sc))
 	progress := simulation.Follow(ctx, o.Session, sc)
 	result, err := o.simulate(ctx, sc, progress)

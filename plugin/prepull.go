@@ -14,7 +14,6 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -32,13 +31,13 @@ import (
 	"github.com/pullpace/pace/plugin/internal/importer"
 	"github.com/pullpace/pace/plugin/internal/installation"
 	"github.com/pullpace/pace/plugin/internal/pricing"
-	"github.com/pullpace/pace/plugin/internal/workloads"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/setup"
 	"github.com/pullpace/pace/plugin/view"
 )
 
 type prePullOptions struct {
-	workloads.Args
+	cli.WorkloadArgs
 	manifests   importer.ManifestReader
 	s           *cli.Session
 	out         cli.Output
@@ -133,7 +132,7 @@ func (o *prePullOptions) complete(cmd *cobra.Command, args []string) error {
 	switch {
 	case o.plainImages != nil && len(o.Images) > 0:
 		return cli.Usagef("--image requires a workload; usage: %s", cmd.UseLine())
-	case o.plainImages == nil && !inFiles && !slices.Contains(prePullKinds(), o.Target.Kind):
+	case o.plainImages == nil && !inFiles && !slices.Contains(cluster.RollingKinds(), o.Target.Kind):
 		return cli.Usagef("%s: prepull supports Deployments, StatefulSets, DaemonSets and Argo Rollouts; for other kinds, list the images instead", o.Target)
 	case o.timeout <= 0:
 		return cli.Usagef("--timeout must be more than 0, such as 30m")
@@ -147,11 +146,6 @@ func (o *prePullOptions) complete(cmd *cobra.Command, args []string) error {
 		return o.manifests.ReadAll(cmd.Context(), o.s, o.Images, importer.NoOwnedPods)
 	}
 	return nil
-}
-
-// prePullKinds are the kinds of workloads that a PrePull can name.
-func prePullKinds() []cluster.Kind {
-	return []cluster.Kind{cluster.Deployment, cluster.StatefulSet, cluster.DaemonSet, cluster.Rollout}
 }
 
 // notInNames matches what names in Kubernetes cannot have.
@@ -178,7 +172,7 @@ func (o *prePullOptions) prePull(namespace string) *v1alpha1.PrePull {
 		_, name, _ = strings.Cut(path.Base(image), ":")
 		name = o.Target.Name + "-" + name
 	}
-	p.Spec.Images = append(p.Spec.Images, view.Each(o.plainImages, func(image string) v1alpha1.PrePullImage { return v1alpha1.PrePullImage{Image: image} })...)
+	p.Spec.Images = append(p.Spec.Images, lists.Map(o.plainImages, func(image string) v1alpha1.PrePullImage { return v1alpha1.PrePullImage{Image: image} })...)
 	p.Name = strings.Trim(notInNames.ReplaceAllString(strings.ToLower(name), "-"), "-")
 	p.Name = strings.TrimRight(p.Name[:min(len(p.Name), 50)], "-")
 	if n, err := strconv.Atoi(o.nodes); err == nil {
@@ -194,7 +188,7 @@ func (o *prePullOptions) prePull(namespace string) *v1alpha1.PrePull {
 func (o *prePullOptions) printsManifests() bool { return o.dry == "client" && o.out == "yaml" }
 
 func (o *prePullOptions) print(all ...*v1alpha1.PrePull) error {
-	return setup.Print(o.s.Env.Out, view.Each(all, func(p *v1alpha1.PrePull) *unstructured.Unstructured {
+	return setup.Print(o.s.Env.Out, lists.Map(all, func(p *v1alpha1.PrePull) *unstructured.Unstructured {
 		return setup.Object(inspect.PrePullKind, p.Namespace, p.Name, p.Spec)
 	}))
 }
@@ -305,7 +299,7 @@ func (o *prePullOptions) finish(m view.PrePull, verdict error) error {
 // price asks the controller what the PrePull costs. It returns an error if a registry lacks an image.
 func (o *prePullOptions) price(ctx context.Context, c client.Client, p *v1alpha1.PrePull) (view.PrePull, error) {
 	m := view.PrePull{Namespace: p.Namespace, State: view.Progressing, At: o.s.Env.Now()}
-	m.Images = view.Each(p.Spec.Images, func(i v1alpha1.PrePullImage) string { return i.Image })
+	m.Images = lists.Map(p.Spec.Images, func(i v1alpha1.PrePullImage) string { return i.Image })
 	quote, refused, noAnswer := pricing.AskController(ctx, o.s, c, func() client.Object {
 		asked := p.DeepCopy()
 		asked.Annotations = map[string]string{v1alpha1.AnnotationQuote: v1alpha1.AskQuote}
@@ -376,19 +370,19 @@ func (o *prePullOptions) fromManifests(ctx context.Context, c *cluster.Cluster) 
 	if err := o.SetImages(workloads...); err != nil {
 		return nil, err
 	}
-	for _, d := range workloads {
-		for _, unknown := range d.Unknown {
+	for _, w := range workloads {
+		for _, unknown := range w.Unknown {
 			o.s.Notef("unknown: %s", unknown)
 		}
-		if len(d.Spec.Template.Spec.Containers) == 0 {
+		if len(w.Template.Spec.Containers) == 0 {
 			continue // an Argo Rollout that runs the pods of a Deployment: if that changes, the files have it too
 		}
-		d.Namespace = cmp.Or(d.Namespace, c.Namespace)
-		containers, err := runningContainers(ctx, c.Client, d.Deployment)
+		w.Namespace = cmp.Or(w.Namespace, c.Namespace)
+		containers, err := runningContainers(ctx, c.Client, w)
 		if err != nil {
 			return nil, err
 		}
-		p := o.forWorkload(d.Deployment, containers)
+		p := o.forWorkload(w, containers)
 		sameName := func(other *v1alpha1.PrePull) bool { return other.Namespace == p.Namespace && other.Name == p.Name }
 		if slices.ContainsFunc(all, sameName) { // pods of one object that run other images
 			p.Name += fmt.Sprintf("-%d", len(all)+1)
@@ -400,13 +394,13 @@ func (o *prePullOptions) fromManifests(ctx context.Context, c *cluster.Cluster) 
 
 // runningContainers returns the containers that the workload has in the cluster. It returns nil if the workload is not
 // there, and for kinds that a PrePull cannot name.
-func runningContainers(ctx context.Context, c client.Reader, d *appsv1.Deployment) (containers []string, err error) {
-	t := cluster.WorkloadOf(d)
-	if !slices.Contains(prePullKinds(), t.Kind) {
+func runningContainers(ctx context.Context, c client.Reader, w *cluster.Workload) (containers []string, err error) {
+	t := w.Target()
+	if !slices.Contains(cluster.RollingKinds(), t.Kind) {
 		return nil, nil
 	}
 	current, _ := cluster.Empty(t) // it knows all these kinds
-	if err := c.Get(ctx, client.ObjectKeyFromObject(d), current); apierrors.IsNotFound(err) {
+	if err := c.Get(ctx, client.ObjectKey{Namespace: w.Namespace, Name: w.Name}, current); apierrors.IsNotFound(err) {
 		return nil, nil
 	} else if err != nil {
 		return nil, fmt.Errorf("reading %s: %w", t, err)
@@ -422,9 +416,9 @@ func runningContainers(ctx context.Context, c client.Reader, d *appsv1.Deploymen
 //
 // A workload that runs has its nodes already, and they get the images. For a new one the file says which nodes are
 // possible, and as many of them get the images as its first pods need.
-func (o *prePullOptions) forWorkload(d *appsv1.Deployment, running []string) *v1alpha1.PrePull {
-	pods, single := &d.Spec.Template.Spec, prePullOptions{nodes: o.nodes, keep: o.keep}
-	single.Target = cluster.WorkloadOf(d)
+func (o *prePullOptions) forWorkload(w *cluster.Workload, running []string) *v1alpha1.PrePull {
+	pods, single := &w.Template.Spec, prePullOptions{nodes: o.nodes, keep: o.keep}
+	single.Target = w.Target()
 	for _, container := range slices.Concat(pods.InitContainers, pods.Containers) {
 		if slices.Contains(running, container.Name) {
 			single.ImageFlags = append(single.ImageFlags, container.Name+"="+container.Image)
@@ -438,10 +432,10 @@ func (o *prePullOptions) forWorkload(d *appsv1.Deployment, running []string) *v1
 		}
 	}
 	isNew := running == nil
-	if single.nodes == "" && isNew && single.Target.Kind != cluster.DaemonSet {
-		single.nodes = strconv.Itoa(int(max(1, min(cluster.Replicas(d), v1alpha1.DefaultMinNodes))))
+	if single.nodes == "" && isNew && !w.Kind.RunsOnEachNode() {
+		single.nodes = strconv.Itoa(int(max(1, min(w.Replicas, v1alpha1.DefaultMinNodes))))
 	}
-	p := single.prePull(d.Namespace)
+	p := single.prePull(w.Namespace)
 	if isNew {
 		p.Spec.NodeSelector, p.Spec.Tolerations, p.Spec.ImagePullSecrets = pods.NodeSelector, pods.Tolerations, pods.ImagePullSecrets
 	}

@@ -180,7 +180,7 @@ func TestPrePullPrintsAReleaseForARepository(t *testing.T) {
 	t.Parallel()
 	h, made := prePullCluster(t, twoPulls(), v1alpha1.PrePullStatus{})
 	h.env.In = strings.NewReader(release + "---\nkind: Deployment\n\tmetadata: {}\n")
-	h.expect(h.run("prepull", "-f", "-", "--dry-run=client", "-o", "yaml"), ExitError, "name: api-3\n", "---\n", "name: store\n", "line 14: is not valid YAML: found character that cannot start any token")
+	h.expect(h.run("prepull", "-f", "-", "--dry-run=client", "-o", "yaml"), ExitError, "name: api-3\n", "---\n", "name: store\n", "line 14: is not valid YAML: found a tab character that violates indentation")
 	if len(*made) > 0 || strings.Contains(h.out.String(), "ttl") {
 		t.Errorf("%d were made, printed %s: want manifests that stay", len(*made), h.out.String())
 	}

@@ -48,7 +48,7 @@ func resume(ctx context.Context, o *order.Options, t cluster.Target, obj client.
 		return err
 	}
 	// The Deployment controller has copied the annotation to the ReplicaSets, and `kubectl rollout undo` copies it back.
-	sets, err := cluster.ReplicaSets(ctx, o.Cluster.Client, d)
+	sets, err := cluster.ReplicaSets(ctx, o.Cluster.Client, cluster.Describe(d))
 	if err != nil {
 		o.Session.Notef("resumed, but `kubectl rollout undo` may restore the pause: %v", o.Session.ExplainError(err))
 	}

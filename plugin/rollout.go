@@ -9,12 +9,13 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/internal/kube/workload"
@@ -23,7 +24,6 @@ import (
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/cli"
 	"github.com/pullpace/pace/plugin/internal/pricing"
-	"github.com/pullpace/pace/plugin/internal/workloads"
 	"github.com/pullpace/pace/plugin/setup"
 	"github.com/pullpace/pace/plugin/view"
 )
@@ -32,7 +32,7 @@ import (
 const restartedAt = "kubectl.kubernetes.io/restartedAt"
 
 type rolloutOptions struct {
-	workloads.Args
+	cli.WorkloadArgs
 	s            *cli.Session
 	restart      bool
 	onlyWatch    bool
@@ -86,7 +86,7 @@ func newRollout(s *cli.Session) *cobra.Command {
 			if o.maxWait <= 0 {
 				return cli.Usagef("--max-wait must be more than 0, such as 30m")
 			}
-			if workloads.DeletesFirst(o.Target.Kind) {
+			if o.Target.Kind.IsSet() {
 				return nil
 			}
 			return o.Target.Paced()
@@ -109,18 +109,18 @@ func (o *rolloutOptions) run(ctx context.Context, c *cluster.Cluster) error {
 			return err
 		}
 	}
-	if workloads.DeletesFirst(o.Target.Kind) {
-		return o.runInPlace(ctx, c)
-	}
-	w, err := workloads.Read(ctx, c, o.Target)
+	w, err := cluster.ReadWorkload(ctx, c.Client, c.Namespace, o.Target)
 	if err != nil {
 		return err
+	}
+	if w.Kind.IsSet() {
+		return o.runInPlace(ctx, c, w)
 	}
 	if !o.onlyWatch {
 		if started, err := o.start(ctx, c, w); err != nil || !started {
 			return err
 		}
-		if w, err = workloads.Read(ctx, c, o.Target); err != nil { // read it again, with the change
+		if w, err = cluster.ReadWorkload(ctx, c.Client, c.Namespace, o.Target); err != nil { // read it again, with the change
 			return err
 		}
 	}
@@ -128,34 +128,29 @@ func (o *rolloutOptions) run(ctx context.Context, c *cluster.Cluster) error {
 }
 
 // start prices the change and writes it. It returns false if it would take too long, and on a dry run.
-func (o *rolloutOptions) start(ctx context.Context, c *cluster.Cluster, w workloads.Workload) (started bool, err error) {
-	changed := w.Deployment.DeepCopy()
-	if err := o.edit(ctx, c, changed); err != nil {
-		return false, err
-	}
-	o.waves.annotate(changed)
-	before, after, err := w.Edited(changed, o.restart, o.s.Env.Now())
+func (o *rolloutOptions) start(ctx context.Context, c *cluster.Cluster, w *cluster.Workload) (started bool, err error) {
+	changed, err := o.edit(ctx, c, w)
 	if err != nil {
 		return false, err
 	}
 	if w.Argo != nil && !w.Argo.Gated {
-		o.s.Notef("Warning: no step of %s is %q, so its pulls are counted but not paced", o.Target, workloads.GateStep)
+		o.s.Notef("Warning: no step of %s is %q, so its pulls are counted but not paced", o.Target, cluster.GateStep)
 	}
-	if workloads.IsRecreate(changed) && workloads.PullFirstOf(ctx, c.Client, changed) == "" {
+	if workload.DeletesAllFirst(w.Object) && cluster.PullFirstOf(ctx, c.Client, changed.Object) == "" {
 		o.s.Notef("Warning: strategy Recreate deletes every pod first, and pullFirst is not in effect, so Pace does not hold this rollout")
 	}
-	o.findRegistries(ctx, c.Client, changed)
-	if err := o.checkPrice(ctx, c, workloads.Workload{Deployment: changed, Argo: w.Argo}); err != nil || o.dry.On() {
+	o.findRegistries(ctx, c.Client, &changed.Template.Spec)
+	if err := o.checkPrice(ctx, c, changed); err != nil || o.dry.On() {
 		return false, err
 	}
-	if err := cluster.PatchLocked(ctx, c.Client, before, after); err != nil {
+	if err := cluster.PatchLocked(ctx, c.Client, w.Object, changed.Object); err != nil {
 		return false, fmt.Errorf("starting the rollout: %w", err)
 	}
 	return true, nil
 }
 
 // checkPrice prints the price of a changed workload. It returns an error if an image is missing, or the rollout would take too long.
-func (o *rolloutOptions) checkPrice(ctx context.Context, c *cluster.Cluster, w workloads.Workload) error {
+func (o *rolloutOptions) checkPrice(ctx context.Context, c *cluster.Cluster, w *cluster.Workload) error {
 	cost, err := pricing.Workload(ctx, o.s, c, w)
 	if apierrors.IsForbidden(err) { // a user who may not list nodes can still start a rollout
 		cost.Unknown = append(cost.Unknown, fmt.Sprintf("the cost: %v", o.s.ExplainError(err)))
@@ -178,9 +173,9 @@ const registryWithin = 5 * time.Second
 
 // findRegistries makes a PullBudget for each registry that has none, so that the first pods are paced. Pace does so only
 // when a node had an answer from there: whoever makes pods must not send it to any address. It says what stays unpaced.
-func (o *rolloutOptions) findRegistries(ctx context.Context, c client.Client, d *appsv1.Deployment) {
+func (o *rolloutOptions) findRegistries(ctx context.Context, c client.Client, pod *corev1.PodSpec) {
 	var census setup.Census
-	census.Add(&corev1.Pod{Spec: d.Spec.Template.Spec})
+	census.Add(&corev1.Pod{Spec: *pod})
 	budgets, err := cluster.FiguresOfBudgets(ctx, c)
 	_, controllerErr := cluster.ControllerOf(ctx, c)
 	if err != nil || controllerErr != nil || o.dry.On() {
@@ -205,28 +200,51 @@ func (o *rolloutOptions) findRegistries(ctx context.Context, c client.Client, d 
 	}
 }
 
-// edit sets the images of d, or restarts it, and writes nothing. It returns an error if somebody would undo the change, if
-// the workload is paused, or if Pace would not pace it.
-func (o *rolloutOptions) edit(ctx context.Context, c *cluster.Cluster, d *appsv1.Deployment) error {
-	if m := cluster.ManagedBy(d); m.Tool != "" {
+// edit returns the workload with new images or restarted, and writes nothing.
+func (o *rolloutOptions) edit(ctx context.Context, c *cluster.Cluster, w *cluster.Workload) (*cluster.Workload, error) {
+	if err := o.checkEditable(ctx, c, w); err != nil {
+		return nil, err
+	}
+	next := *w
+	next.Template = w.Template.DeepCopy()
+	if err := o.SetImages(&next); err != nil {
+		return nil, err
+	}
+	now := o.s.Env.Now()
+	if o.restart {
+		metav1.SetMetaDataAnnotation(&next.Template.ObjectMeta, restartedAt, now.Format(time.RFC3339))
+	}
+	changed, err := w.WithTemplate(next.Template)
+	if err != nil {
+		return nil, fmt.Errorf("%w; nothing was changed", err)
+	}
+	if o.restart && w.Argo != nil { // it has a field for this, because a new template would go through all steps
+		rollout := w.Argo.Object.DeepCopy()
+		changed.Object = rollout
+		err = unstructured.SetNestedField(rollout.Object, now.UTC().Format(time.RFC3339), "spec", "restartAt")
+	}
+	o.waves.annotate(changed.Object)
+	return changed, err
+}
+
+// checkEditable returns an error if somebody would undo a change of the workload, if it is paused, or if Pace would not pace it.
+func (o *rolloutOptions) checkEditable(ctx context.Context, c *cluster.Cluster, w *cluster.Workload) error {
+	if m := cluster.ManagedBy(w); m.Tool != "" {
 		return fmt.Errorf("%s belongs to %s (%s), which would undo the change: change it there, then run `%s %s`; nothing was changed",
-			o.Target, m.Tool, m.Object, o.s.Program(), shell.Command("rollout %s -n %s", o.Target, d.Namespace))
+			o.Target, m.Tool, m.Object, o.s.Program(), shell.Command("rollout %s -n %s", o.Target, w.Namespace))
 	}
-	if why := cluster.PausedBy(d); why != "" {
+	if why := cluster.PausedBy(w); why != "" {
 		return &cli.CodeError{Code: cli.ExitPaused, Err: fmt.Errorf("%s is paused: %s; run `%s %s` first; nothing was changed",
-			o.Target, why, o.s.Program(), shell.Command("resume %s -n %s --reason ...", o.Target, d.Namespace))}
+			o.Target, why, o.s.Program(), shell.Command("resume %s -n %s --reason ...", o.Target, w.Namespace))}
 	}
-	if d.Spec.Paused {
-		return &cli.CodeError{Code: cli.ExitPaused, Err: fmt.Errorf("%s has spec.paused set; run `%s` first; nothing was changed", o.Target, shell.Command("kubectl rollout resume %s -n %s", o.Target, d.Namespace))}
+	if d := w.Deployment(); d != nil && d.Spec.Paused {
+		return &cli.CodeError{Code: cli.ExitPaused, Err: fmt.Errorf("%s has spec.paused set; run `%s` first; nothing was changed", o.Target, shell.Command("kubectl rollout resume %s -n %s", o.Target, w.Namespace))}
 	}
-	if err := cluster.OptedIn(ctx, c.Client, d.Namespace); err != nil {
+	if err := cluster.OptedIn(ctx, c.Client, w.Namespace); err != nil {
 		return err
 	}
-	if o.restart {
-		metav1.SetMetaDataAnnotation(&d.Spec.Template.ObjectMeta, restartedAt, o.s.Env.Now().Format(time.RFC3339))
-	}
 	controller, err := cluster.ControllerOf(ctx, c.Client)
-	return cmp.Or(err, o.s.CheckController(controller), o.SetImages(workloads.Workload{Deployment: d}))
+	return cmp.Or(err, o.s.CheckController(controller))
 }
 
 // announce prints the price, and whether the rollout starts.
@@ -235,9 +253,6 @@ func (o *rolloutOptions) announce(cost view.Cost, late bool) {
 	switch {
 	case late:
 		details := shell.Command("cost %s -n %s", o.Target, cost.Namespace)
-		if workloads.DeletesFirst(o.Target.Kind) { // cost takes these kinds only from files
-			details = shell.Command("prepull %s -n %s --dry-run", o.Target, cost.Namespace)
-		}
 		outcome = fmt.Sprintf("not started: it would take longer than --max-wait %s. To speed it up, authenticate with a pull secret and add a PullBudget for it, "+
 			"mirror the registry, or pin images that nodes already have. `%s %s` shows the pulls that it needs. To start it anyway, raise --max-wait. Nothing was changed",
 			o.maxWait, o.s.Program(), details)
@@ -253,35 +268,24 @@ func (o *rolloutOptions) announce(cost view.Cost, late bool) {
 
 // runInPlace changes a workload that deletes pods first. Unless Pace holds its deletions, it pre-pulls the images before that, so each
 // pod is away for seconds and not for a pull.
-func (o *rolloutOptions) runInPlace(ctx context.Context, c *cluster.Cluster) error {
-	obj, err := workloads.GetObject(ctx, c.Client, c.Namespace, o.Target)
-	switch {
-	case err != nil:
-		return err
-	case o.onlyWatch:
-		return o.watchInPlace(ctx, c, obj)
+func (o *rolloutOptions) runInPlace(ctx context.Context, c *cluster.Cluster, w *cluster.Workload) error {
+	if o.onlyWatch {
+		return o.watchInPlace(ctx, c, w.Object)
 	}
-	before := obj.DeepCopyObject().(client.Object)
-	if set, isSet := obj.(*appsv1.StatefulSet); isSet && set.Spec.UpdateStrategy.Type == appsv1.RecreateStatefulSetStrategyType {
+	if workload.DeletesAllFirst(w.Object) {
 		o.s.Notef("Warning: strategy Recreate deletes every pod first, so %s is unavailable until a new pod is ready", o.Target)
 	}
-	template, replicas := workload.TemplateOf(obj)
-	asDeployment := &appsv1.Deployment{TypeMeta: metav1.TypeMeta{Kind: string(o.Target.Kind)}}
-	asDeployment.ObjectMeta = *obj.(metav1.ObjectMetaAccessor).GetObjectMeta().(*metav1.ObjectMeta)
-	asDeployment.Spec.Replicas = new(int32(replicas))
-	asDeployment.Spec.Template = *template
-	if err := o.edit(ctx, c, asDeployment); err != nil {
+	changed, err := o.edit(ctx, c, w)
+	if err != nil {
 		return err
 	}
-	*template = asDeployment.Spec.Template
-	o.waves.annotate(obj)
-	o.findRegistries(ctx, c.Client, asDeployment)
-	if workloads.PullFirstOf(ctx, c.Client, obj) != "" {
-		if err := o.checkPrice(ctx, c, workloads.Workload{Deployment: withClaims(asDeployment, obj), Object: obj}); err != nil {
+	o.findRegistries(ctx, c.Client, &changed.Template.Spec)
+	if cluster.PullFirstOf(ctx, c.Client, changed.Object) != "" {
+		if err := o.checkPrice(ctx, c, changed); err != nil {
 			return err
 		}
 	} else if len(o.Images) > 0 && !o.allowMissing {
-		prePull := &prePullOptions{Args: o.Args, s: o.s, out: "table", dry: o.dry, wait: true, timeout: o.maxWait}
+		prePull := &prePullOptions{WorkloadArgs: o.WorkloadArgs, s: o.s, out: "table", dry: o.dry, wait: true, timeout: o.maxWait}
 		if err := prePull.run(ctx, c); err != nil || ctx.Err() != nil {
 			o.s.Notef("%s was not changed, because its nodes do not have the images yet", o.Target)
 			return err
@@ -290,30 +294,12 @@ func (o *rolloutOptions) runInPlace(ctx context.Context, c *cluster.Cluster) err
 	if o.dry.On() {
 		return nil
 	}
-	if err := cluster.PatchLocked(ctx, c.Client, before, obj); err != nil {
+	if err := cluster.PatchLocked(ctx, c.Client, w.Object, changed.Object); err != nil {
 		return fmt.Errorf("starting the rollout: %w", err)
 	}
-	if workload.UpdatesOnDelete(obj) {
+	if workload.UpdatesOnDelete(w.Object) {
 		o.s.Notef("%s has the update strategy OnDelete, so each pod is updated only after you delete it", o.Target)
 		return nil
 	}
-	return o.watchInPlace(ctx, c, obj)
-}
-
-// withClaims returns the description of a workload with the volumes that a StatefulSet adds to its pods. Without them, the API server
-// rejects the dry-run pod that asks for the price.
-func withClaims(described *appsv1.Deployment, workload client.Object) *appsv1.Deployment {
-	set, isSet := workload.(*appsv1.StatefulSet)
-	if !isSet {
-		return described
-	}
-	described = described.DeepCopy()
-	pod := &described.Spec.Template.Spec
-	for _, claim := range set.Spec.VolumeClaimTemplates {
-		if !slices.ContainsFunc(pod.Volumes, func(v corev1.Volume) bool { return v.Name == claim.Name }) {
-			source := corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: claim.Name + "-" + set.Name + "-0"}}
-			pod.Volumes = append(pod.Volumes, corev1.Volume{Name: claim.Name, VolumeSource: source})
-		}
-	}
-	return described
+	return o.watchInPlace(ctx, c, changed.Object)
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/pullpace/pace/plugin/internal/cli"
 	"github.com/pullpace/pace/plugin/internal/informer"
 	"github.com/pullpace/pace/plugin/internal/tree"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -26,13 +27,13 @@ type follower struct {
 	patience cli.Patience
 }
 
-func (o *rolloutOptions) newFollower(ctx context.Context, c *cluster.Cluster, object client.Object) *follower {
+func (o *rolloutOptions) newFollower(ctx context.Context, c *cluster.Cluster, w *cluster.Workload) *follower {
 	f := &follower{s: o.s, reader: tree.NewReader(o.s, c, o.Target), screen: cli.LiveScreen{S: o.s}}
 	remark := "the rollout continues: " + o.s.Program() + shell.Command(" rollout %s -n %s", o.Target, c.Namespace)
 	f.patience = cli.Patience{Started: f.reader.Started, Timeout: o.maxWait, Flag: "--max-wait", Remark: remark}
 	ctx, cancel := context.WithTimeout(ctx, firstListsWithin)
 	defer cancel()
-	f.reader.ReadTerms(ctx, object)
+	f.reader.ReadTerms(ctx, w)
 	if o.waves.limit() && !f.reader.HasWaves() {
 		o.s.Notef("Warning: the waves have no effect, because Pace neither holds the new pods of %s nor pulls first for it", o.Target)
 	}
@@ -73,7 +74,7 @@ func (f *follower) stopped(ctx context.Context, err error) error {
 func (o *rolloutOptions) watchInPlace(ctx context.Context, c *cluster.Cluster, object client.Object) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	f := o.newFollower(ctx, c, object)
+	f := o.newFollower(ctx, c, cluster.Describe(object))
 	readPods, err := f.podsInPlace(ctx, c, object)
 	if err != nil {
 		return f.stopped(ctx, err)
@@ -118,7 +119,7 @@ func (f *follower) podsInPlace(ctx context.Context, c *cluster.Cluster, object c
 				options = append(options, client.MatchingLabels(selector.MatchLabels))
 			}
 			pods, _ := cluster.List(ctx, c.Client, "pods", &corev1.PodList{}, func(*corev1.Pod) bool { return true }, options...)
-			return view.Each(pods, func(pod corev1.Pod) *corev1.Pod { return &pod })
+			return lists.Map(pods, func(pod corev1.Pod) *corev1.Pod { return &pod })
 		}, nil
 	}
 	pods, err := f.reader.WatchPodsOf(ctx, object)

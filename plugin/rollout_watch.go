@@ -12,11 +12,11 @@ import (
 
 	"golang.org/x/term"
 
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/cli"
 	"github.com/pullpace/pace/plugin/internal/explain"
 	"github.com/pullpace/pace/plugin/internal/order"
-	"github.com/pullpace/pace/plugin/internal/workloads"
 	"github.com/pullpace/pace/plugin/progress"
 	"github.com/pullpace/pace/plugin/view"
 )
@@ -34,13 +34,13 @@ type liveRollout struct {
 // firstListsWithin is the least time for the first lists, so that even a tiny --max-wait reports a rollout that is done.
 const firstListsWithin = 10 * time.Second
 
-func (o *rolloutOptions) watch(ctx context.Context, c *cluster.Cluster, w workloads.Workload) (err error) {
+func (o *rolloutOptions) watch(ctx context.Context, c *cluster.Cluster, w *cluster.Workload) (err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	l := &liveRollout{rolloutOptions: o, cluster: c, follower: o.newFollower(ctx, c, w.Deployment)}
+	l := &liveRollout{rolloutOptions: o, cluster: c, follower: o.newFollower(ctx, c, w)}
 	// The first lists are retried until they succeed, so --max-wait must end them too.
 	giveUp := time.AfterFunc(max(o.maxWait, firstListsWithin), cancel)
-	l.watch, err = w.StartWatch(ctx, c.Client)
+	l.watch, err = progress.Start(ctx, c.Client, w)
 	if err == nil && o.s.Env.Terminal { // lines of key=value pairs say nothing of nodes
 		err = l.follower.reader.WatchNodes(ctx)
 	}
@@ -109,7 +109,7 @@ func (l *liveRollout) update(ctx context.Context) (bool, error) {
 	if err := l.show(tree); err != nil {
 		return true, err
 	}
-	return l.follower.verdict(tree, world.Deployment)
+	return l.follower.verdict(tree, world.Workload.Object)
 }
 
 // show draws the tree, or prints a line and sentences if something changed.
@@ -149,13 +149,7 @@ func (l *liveRollout) press(ctx context.Context, key byte, keys <-chan byte) (qu
 	case key == 'e' && exists:
 		l.printExplanation(ctx)
 	case key == 'u' && exists:
-		var err error
-		if world.Argo != nil {
-			err = cluster.UndoArgo(ctx, l.cluster.Client, world.Argo)
-		} else {
-			err = cluster.Undo(ctx, l.cluster.Client, world.Deployment)
-		}
-		if err != nil {
+		if err := cluster.Undo(ctx, l.cluster.Client, world.Workload); err != nil {
 			l.notef("not undone: %v", l.s.ExplainError(err))
 		} else {
 			l.notef("rolled back to the previous revision")
@@ -169,7 +163,7 @@ func (l *liveRollout) press(ctx context.Context, key byte, keys <-chan byte) (qu
 // notef prints a remark that stays: the next screen is drawn below it.
 func (l *liveRollout) notef(format string, args ...any) {
 	l.follower.screen.Keep()
-	fmt.Fprintf(l.s.Env.Out, "%s\r\n", l.s.InSameCluster(view.Clean(fmt.Sprintf(format, args...))))
+	fmt.Fprintf(l.s.Env.Out, "%s\r\n", l.s.InSameCluster(prose.Clean(fmt.Sprintf(format, args...))))
 }
 
 func (l *liveRollout) printExplanation(ctx context.Context) {

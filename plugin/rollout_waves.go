@@ -6,7 +6,6 @@ import (
 	"strconv"
 
 	"github.com/spf13/pflag"
-	appsv1 "k8s.io/api/apps/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -14,7 +13,6 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/cli"
-	"github.com/pullpace/pace/plugin/internal/workloads"
 )
 
 // waveFlags are the flags of `rollout` that set the annotations for waves.
@@ -68,7 +66,7 @@ func (f *waveFlags) annotate(object metav1.Object) {
 // setWaves writes the annotations of a workload whose template stays as it is. Tools that manage a workload leave annotations alone
 // which their source does not have.
 func (o *rolloutOptions) setWaves(ctx context.Context, c *cluster.Cluster) error {
-	object, err := workloads.GetObject(ctx, c.Client, c.Namespace, o.Target)
+	object, err := cluster.GetObject(ctx, c.Client, c.Namespace, o.Target)
 	if err != nil {
 		return err
 	}
@@ -81,7 +79,6 @@ func (o *rolloutOptions) setWaves(ctx context.Context, c *cluster.Cluster) error
 	if err := c.Client.Patch(ctx, object, client.MergeFrom(before), client.FieldOwner(cluster.FieldManager)); err != nil {
 		return fmt.Errorf("setting the waves of %s: %w", o.Target, err)
 	}
-	template, _ := workload.TemplateOf(object)
-	o.findRegistries(ctx, c.Client, &appsv1.Deployment{Spec: appsv1.DeploymentSpec{Template: *template}})
+	o.findRegistries(ctx, c.Client, workload.PodsIn(object))
 	return nil
 }

@@ -18,8 +18,8 @@ import (
 	"github.com/go-logr/logr"
 	"github.com/spf13/cobra"
 
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/plugin/internal/cli"
-	"github.com/pullpace/pace/plugin/view"
 )
 
 // The exit codes of every command.
@@ -45,7 +45,7 @@ func Main(ctx context.Context, env Env) int {
 	}
 	if !cli.IsVerdict(err) {
 		for line := range strings.SplitSeq(s.ExplainError(err).Error(), "\n") {
-			fmt.Fprintf(env.Err, "error: %s\n", s.InSameCluster(view.Clean(line)))
+			fmt.Fprintf(env.Err, "error: %s\n", s.InSameCluster(prose.Clean(line)))
 		}
 	}
 	if exit, ok := errors.AsType[*cli.CodeError](err); ok {

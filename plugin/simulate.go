@@ -18,6 +18,7 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/plugin/internal/cli"
 	"github.com/pullpace/pace/plugin/internal/simulation"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate"
 	"github.com/pullpace/pace/simulate/report"
@@ -183,7 +184,7 @@ func readScenarios(s *cli.Session, files []string, v variation) ([]*scenario.Sce
 		}
 		sc, err := v.apply(text)
 		if err != nil && simulation.AreManifests(text) {
-			flags := view.Each(files, func(name string) string { return shell.Command("-f %s", name) })
+			flags := lists.Map(files, func(name string) string { return shell.Command("-f %s", name) })
 			return nil, simulation.NotAScenario(s, file, "contains Kubernetes manifests", "", strings.Join(flags, " "))
 		}
 		if err != nil {
@@ -243,7 +244,7 @@ func (o *simulateOptions) showDefaults(files []string) error {
 
 func defaultsOf(sc *scenario.Scenario) view.Defaulted {
 	d := view.Defaulted{Fields: []view.DefaultedField{}}
-	d.Policy = view.Each(v1alpha1.Defaults(), func(f v1alpha1.Default) view.DefaultedField {
+	d.Policy = lists.Map(v1alpha1.Defaults(), func(f v1alpha1.Default) view.DefaultedField {
 		return view.DefaultedField{Field: f.Field, Value: f.Value}
 	})
 	if sc != nil {
@@ -278,7 +279,7 @@ func (o *simulateOptions) listBuiltIn(names []string) error {
 	if err != nil {
 		return err
 	}
-	model := view.Stories{Items: view.Each(builtIn, func(s scenario.Story) view.Story { return view.Story{Name: s.Name, Story: s.Story} })}
+	model := view.Stories{Items: lists.Map(builtIn, func(s scenario.Story) view.Story { return view.Story{Name: s.Name, Story: s.Story} })}
 	return cli.Show(o.s, o.out, model, view.StoriesTable)
 }
 
@@ -332,5 +333,5 @@ func (v *variation) keepPolicies(spec *scenario.Spec) {
 }
 
 func policyNames(sc *scenario.Scenario) []string {
-	return view.Each(sc.Spec.Policies, func(p scenario.Policy) string { return p.Name })
+	return lists.Map(sc.Spec.Policies, func(p scenario.Policy) string { return p.Name })
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/plugin/internal/cli"
 	"github.com/pullpace/pace/plugin/internal/simulation"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate"
 	"github.com/pullpace/pace/simulate/identify"
@@ -185,7 +186,7 @@ func limitRules(readings []engine.CheckedReading) []view.ReplayLimit {
 			}
 		}
 		odds, _ := identify.Of(settled) // empty if there are too few readings
-		limit.Rules = view.Each(odds, func(o identify.Odds) view.ReplayRule { return view.ReplayRule{Type: string(o.Rule), Share: o.Share} })
+		limit.Rules = lists.Map(odds, func(o identify.Odds) view.ReplayRule { return view.ReplayRule{Type: string(o.Rule), Share: o.Share} })
 		out = append(out, limit)
 	}
 	return out

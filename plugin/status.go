@@ -65,7 +65,7 @@ func newStatus(s *cli.Session) *cobra.Command {
 
 func (o *statusOptions) parse(cmd *cobra.Command, args []string) (err error) {
 	if len(args) > 0 {
-		o.target, err = cli.ParseTarget(args[0], "status", cluster.Deployment, cluster.Rollout, cluster.StatefulSet, cluster.DaemonSet, cluster.NodePool)
+		o.target, err = cli.ParseTarget(args[0], "status", append(cluster.RollingKinds(), cluster.NodePool)...)
 	}
 	isPool := o.target.Kind == cluster.NodePool
 	switch given := cmd.Flags().Changed; {

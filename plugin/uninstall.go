@@ -22,6 +22,7 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/cli"
 	"github.com/pullpace/pace/plugin/internal/installation"
@@ -264,20 +265,20 @@ func (o *uninstallOptions) releaseSlowly(ctx context.Context, budgets []v1alpha1
 		return err
 	}
 	drip := setup.Drip{Client: o.c, Free: cluster.LeastFree(budgets)}
-	o.s.Notef("releasing %s: %d now, then one per %s; --now releases all at once", view.Noun(len(held), "pod"), min(drip.Free, int64(len(held))), every)
+	o.s.Notef("releasing %s: %d now, then one per %s; --now releases all at once", prose.Plural(len(held), "pod"), min(drip.Free, int64(len(held))), every)
 	left, next := len(held), o.s.Env.Now()
 	return o.s.Every(ctx, min(every, cli.PollInterval), func() (bool, error) {
 		now := o.s.Env.Now()
 		late := now.After(deadline)
 		if now.Before(next) && !late {
-			o.s.Progressf("%s held; the next is released in %s", view.Noun(left, "pod"), next.Sub(now).Round(time.Second))
+			o.s.Progressf("%s held; the next is released in %s", prose.Plural(left, "pod"), next.Sub(now).Round(time.Second))
 			return false, nil
 		}
 		next = next.Add(every)
 		var err error
 		left, err = drip.Step(ctx, &o.model)
 		if err == nil && left > 0 && late {
-			o.s.Notef("%d %s still held after --timeout %s, so %s released now", left, view.ByCount(left, "pod is", "pods are"), o.timeout, view.ByCount(left, "it is", "they are"))
+			o.s.Notef("%d %s still held after --timeout %s, so %s released now", left, prose.ByCount(left, "pod is", "pods are"), o.timeout, prose.ByCount(left, "it is", "they are"))
 		}
 		return left == 0 || late, err
 	})
@@ -305,11 +306,11 @@ func (o *uninstallOptions) leaveToController(ctx context.Context, deadline time.
 		}
 		o.model.Released += max(held-left, 0)
 		held = left
-		o.s.Progressf("%s held; the controller releases them as the quota allows", view.Noun(left, "pod"))
+		o.s.Progressf("%s held; the controller releases them as the quota allows", prose.Plural(left, "pod"))
 		controller, err := cluster.ControllerOf(ctx, o.c)
 		works := controller.Alive(o.s.Env.Now())
 		if err == nil && left > 0 && !works {
-			o.s.Notef("the controller is down, so the plugin releases the last %s", view.Noun(left, "pod"))
+			o.s.Notef("the controller is down, so the plugin releases the last %s", prose.Plural(left, "pod"))
 		}
 		return left == 0 || !works || o.s.Env.Now().After(deadline), err
 	})

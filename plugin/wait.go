@@ -13,6 +13,7 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/quota"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/pacer/wording"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/cli"
@@ -95,17 +96,17 @@ func (o *waitOptions) check(ctx context.Context, c *cluster.Cluster) (bool, erro
 		}
 	}
 	registry := wording.Registry(best.Registry)
-	text := fmt.Sprintf("%s allows %s, and %d %s needed.", registry, wording.Plural(free, "pull"), o.pulls, wording.ByCount(o.pulls, "is", "are"))
+	text := fmt.Sprintf("%s allows %s, and %d %s needed.", registry, prose.Plural(free, "pull"), o.pulls, prose.ByCount(o.pulls, "is", "are"))
 	if best.ReadingTooOld {
 		text = fmt.Sprintf("%s's remaining quota is not known: Pace last probed it at %s, more than a window ago.",
 			registry, wording.Clock(now, best.ReadAt, cmp.Or(o.s.Env.Location, time.UTC), "15:04"))
 	}
 	switch {
 	case free >= o.pulls && best.ReadingTooOld:
-		o.s.Notef("%s allowed %s when Pace probed it %s ago: go ahead.", registry, wording.Plural(free, "pull"), wording.Age(now, best.ReadAt))
+		o.s.Notef("%s allowed %s when Pace probed it %s ago: go ahead.", registry, prose.Plural(free, "pull"), wording.Age(now, best.ReadAt))
 		return true, nil
 	case free >= o.pulls:
-		o.s.Notef("%s allows %s now: go ahead.", registry, wording.Plural(free, "pull"))
+		o.s.Notef("%s allows %s now: go ahead.", registry, prose.Plural(free, "pull"))
 		return true, nil
 	case o.pulls > limit:
 		return true, fmt.Errorf("%s never allows %d pulls at once: its rate limit is %d. Use credentials or a mirror, or pull fewer images at a time", registry, o.pulls, limit)

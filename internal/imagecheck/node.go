@@ -23,7 +23,7 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/feedback"
-	"github.com/pullpace/pace/pacer/wording"
+	"github.com/pullpace/pace/pacer/text/prose"
 )
 
 const (
@@ -153,7 +153,7 @@ func (n Nodes) admissible(ctx context.Context, c Copy) (pod, admitted *corev1.Po
 }
 
 func notCreated(err error) NodeAnswer {
-	return NodeAnswer{Why: "no node was asked, because the pod could not be created: " + wording.Cut(err.Error(), maxText), mayTryNext: true}
+	return NodeAnswer{Why: "no node was asked, because the pod could not be created: " + prose.Cut(err.Error(), maxText), mayTryNext: true}
 }
 
 func onlyChecks(spec *corev1.PodSpec, digest core.Image) bool {
@@ -176,7 +176,7 @@ func (n Nodes) await(ctx context.Context, key client.ObjectKey, node string) Nod
 		case apierrors.IsNotFound(err):
 			answer = NodeAnswer{Why: "the pod on node " + node + " was deleted before it pulled", mayTryNext: true}
 		case apierrors.IsForbidden(err):
-			answer = NodeAnswer{Why: "the pod could not be read: " + wording.Cut(err.Error(), maxText)}
+			answer = NodeAnswer{Why: "the pod could not be read: " + prose.Cut(err.Error(), maxText)}
 		case err != nil:
 			return false, nil
 		case len(failing) > 0 && failing[0].Class == feedback.KubeletQPS: // the kubelet tries again
@@ -186,7 +186,7 @@ func (n Nodes) await(ctx context.Context, key client.ObjectKey, node string) Nod
 		case inspect.Started(&pod):
 			answer = NodeAnswer{Pulled: true}
 		case inspect.Finished(&pod):
-			answer = NodeAnswer{Why: "node " + node + " did not run the pod: " + wording.Cut(pod.Status.Message, maxText), mayTryNext: true}
+			answer = NodeAnswer{Why: "node " + node + " did not run the pod: " + prose.Cut(pod.Status.Message, maxText), mayTryNext: true}
 		default:
 			return false, nil
 		}

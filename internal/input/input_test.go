@@ -53,7 +53,7 @@ func TestTextIsTheSameHoweverItWasSaved(t *testing.T) {
 		"UTF-16 LE":         unicode.UTF16(unicode.LittleEndian, unicode.UseBOM),
 		"UTF-16 BE":         unicode.UTF16(unicode.BigEndian, unicode.UseBOM),
 	} {
-		for _, end := range []string{"\n", "\r\n"} {
+		for _, end := range []string{"\n", "\r\n", "\r"} {
 			var joined []byte
 			for _, file := range []string{"a: ü🚀\n", "---\nb: 2\n"} {
 				data, err := saved.NewEncoder().Bytes([]byte(strings.ReplaceAll(file, "\n", end)))

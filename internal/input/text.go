@@ -13,6 +13,7 @@ import (
 func Text(data []byte) []byte {
 	text, _, _ := transform.Bytes(unicode.BOMOverride(transform.Nop), data) // cannot fail: invalid UTF-16 becomes U+FFFD
 	text = bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n"))
+	text = bytes.ReplaceAll(text, []byte("\r"), []byte("\n"))
 	return bytes.ReplaceAll(text, []byte("\n\ufeff"), []byte("\n")) // each of several joined files has a mark
 }
 

@@ -17,7 +17,7 @@ import (
 	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/quota"
-	"github.com/pullpace/pace/pacer/wording"
+	"github.com/pullpace/pace/pacer/text/prose"
 )
 
 // Answer is the body of every answer of POST /v1/gate.
@@ -86,7 +86,7 @@ const maxBody = 1000
 func encode(answer Answer) []byte {
 	body, err := json.Marshal(answer)
 	if over := len(body) - maxBody; err == nil && over > 0 { // a message grows when JSON escapes it
-		answer.Message = wording.Cut(answer.Message, max(0, len(answer.Message)-over))
+		answer.Message = prose.Cut(answer.Message, max(0, len(answer.Message)-over))
 		body, err = json.Marshal(answer)
 	}
 	if err != nil {
@@ -134,7 +134,7 @@ const MaxSaid = 600
 
 // Saying returns the answer with a message for people.
 func (a Answer) Saying(message string) Answer {
-	a.Message = wording.Cut(message, MaxSaid)
+	a.Message = prose.Cut(message, MaxSaid)
 	return a
 }
 

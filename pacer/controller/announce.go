@@ -18,6 +18,7 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/status"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/pacer/wording"
 )
 
@@ -130,7 +131,7 @@ func (a *announcer) announceCrowds(ctx context.Context, now time.Time, starts []
 		if workload, _ := status.Find(ctx, a.client, a.tracker, c.owner); workload != nil {
 			pods := crowds[c]
 			a.say(workload, corev1.EventTypeNormal, c.reason, wording.Event(fmt.Sprintf("released %s: %s%s",
-				wording.Plural(len(pods), "pod"), wording.Reason(c.reason), a.orderedBy(ctx, pods[0].object, c.reason))))
+				prose.Plural(len(pods), "pod"), wording.Reason(c.reason), a.orderedBy(ctx, pods[0].object, c.reason))))
 		}
 	}
 	return crowds

@@ -23,6 +23,7 @@ import (
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/intake"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/pacer/wording"
 )
 
@@ -160,7 +161,7 @@ func (x *disruption) write(ctx context.Context, now time.Time, pool *unstructure
 		}
 		changed = gate.PauseDisruption(next, now)
 	default:
-		note = "there is enough quota for the image pulls of " + wording.Plural(nodes, "node") + ", so no more than that are replaced at once"
+		note = "there is enough quota for the image pulls of " + prose.Plural(nodes, "node") + ", so no more than that are replaced at once"
 		changed = gate.BoundDisruption(next, now, nodes)
 	}
 	if !changed {

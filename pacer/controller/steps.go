@@ -25,6 +25,7 @@ import (
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/intake"
 	"github.com/pullpace/pace/pacer/status"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/pacer/wording"
 )
 
@@ -136,7 +137,7 @@ func (s *rolloutSteps) holdAnswer(now time.Time, step workload.Step, hold engine
 	if hold.Reason == core.Paused {
 		causes[0] = s.pausedBy(step, hold)
 	}
-	answer.Message = wording.Cut(wording.Hold("pod", hold, causes[0]), status.MaxQuote)
+	answer.Message = prose.Cut(wording.Hold("pod", hold, causes[0]), status.MaxQuote)
 	if why, bad := s.whyHopeless(step, d); bad {
 		answer.Decision, answer.Reason, answer.Message = workload.Abort, core.ImageFailing, why
 	}
@@ -170,7 +171,7 @@ func (s *rolloutSteps) whyHopeless(step workload.Step, d engine.Decision) (strin
 }
 
 func (s *rolloutSteps) describe(failing engine.FailingRollout) string {
-	return wording.Cut(status.FailingRollout(s.objects.tracker, failing), argo.MaxSaid)
+	return prose.Cut(status.FailingRollout(s.objects.tracker, failing), argo.MaxSaid)
 }
 
 // health answers how the pulls of a revision do: abort if they are hopeless, wait while a registry throttles them, and

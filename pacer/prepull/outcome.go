@@ -19,6 +19,7 @@ import (
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/core/quota"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/pacer/wording"
 )
 
@@ -73,21 +74,21 @@ func (o *outcome) count(pod *corev1.Pod) {
 		o.Failing++
 		if len(o.Failures) < maxFailures {
 			pull := inspect.Failing(pod)[0]
-			o.Failures = append(o.Failures, v1alpha1.PrePullFailure{Node: pod.Spec.NodeName, Image: string(pull.Image), Class: string(pull.Class), Message: wording.Cut(pull.Message, maxText)})
+			o.Failures = append(o.Failures, v1alpha1.PrePullFailure{Node: pod.Spec.NodeName, Image: string(pull.Image), Class: string(pull.Class), Message: prose.Cut(pull.Message, maxText)})
 		}
 	}
 }
 
 // condition tells people how far it is, why, until when, and what to do.
 func (o *outcome) condition(now time.Time) metav1.Condition {
-	c := metav1.Condition{Type: v1alpha1.ConditionReady, Status: metav1.ConditionFalse, Reason: o.reason, Message: wording.Cut(o.message, maxText)}
+	c := metav1.Condition{Type: v1alpha1.ConditionReady, Status: metav1.ConditionFalse, Reason: o.reason, Message: prose.Cut(o.message, maxText)}
 	if o.reason == reasonDone {
 		c.Status = metav1.ConditionTrue
 	}
 	if o.reason != "" {
 		return c
 	}
-	text := fmt.Sprintf("%d of %d %s the images.", o.Ready, o.Nodes, wording.ByCount(o.Nodes, "node has", "nodes have"))
+	text := fmt.Sprintf("%d of %d %s the images.", o.Ready, o.Nodes, prose.ByCount(o.Nodes, "node has", "nodes have"))
 	switch {
 	case o.finished():
 		c.Status, c.Reason = metav1.ConditionTrue, reasonDone
@@ -106,7 +107,7 @@ func (o *outcome) condition(now time.Time) metav1.Condition {
 		if o.registry != "" {
 			at = " at " + wording.Registry(o.registry)
 		}
-		text += fmt.Sprintf(" %d %s for spare quota%s.", o.Waiting, wording.ByCount(o.Waiting, "waits", "wait"), at)
+		text += fmt.Sprintf(" %d %s for spare quota%s.", o.Waiting, prose.ByCount(o.Waiting, "waits", "wait"), at)
 	default:
 		c.Reason = reasonPulling
 	}
@@ -114,9 +115,9 @@ func (o *outcome) condition(now time.Time) metav1.Condition {
 		text += " The last node should have them " + wording.When(now, quota.Range{From: o.Expected.From.Time, To: o.Expected.To.Time}, nil) + "."
 	}
 	if o.LeftOut > 0 {
-		text += fmt.Sprintf(" Skipped: %s not ready, full or low on disk space.", wording.Plural(o.LeftOut, "node"))
+		text += fmt.Sprintf(" Skipped: %s not ready, full or low on disk space.", prose.Plural(o.LeftOut, "node"))
 	}
-	c.Message = wording.Cut(text, maxText)
+	c.Message = prose.Cut(text, maxText)
 	return c
 }
 

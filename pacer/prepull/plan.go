@@ -24,7 +24,7 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/intake"
-	"github.com/pullpace/pace/pacer/wording"
+	"github.com/pullpace/pace/pacer/text/prose"
 )
 
 // plan says which nodes get which images.
@@ -93,7 +93,7 @@ func (p *Puller) plan(ctx context.Context, prePull *v1alpha1.PrePull, chosen map
 	case len(out.nodes) > 0:
 		return out, nil
 	case out.leftOut > 0:
-		return nil, cause(reasonNoNode, "no node can pre-pull images now: %s not ready, full or low on disk space", wording.Plural(out.leftOut, "node"))
+		return nil, cause(reasonNoNode, "no node can pre-pull images now: %s not ready, full or low on disk space", prose.Plural(out.leftOut, "node"))
 	}
 	return nil, cause(reasonNoNode, "no node matches: check nodeSelector and tolerations")
 }

@@ -19,6 +19,7 @@ import (
 	kubeworkload "github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/quota"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/pacer/wording"
 )
 
@@ -121,12 +122,12 @@ func warning(q v1alpha1.PodQuote) string {
 	if missing := q.Missing(); len(missing) > 0 {
 		return wording.Warning("pace: " + missing[0] + ", so no node can pull it. Push the image, or correct its name.")
 	}
-	text := fmt.Sprintf("pace: %d of %d %s the images", q.Pods, q.Nodes, wording.ByCount(q.Nodes, "node lacks", "nodes lack"))
+	text := fmt.Sprintf("pace: %d of %d %s the images", q.Pods, q.Nodes, prose.ByCount(q.Nodes, "node lacks", "nodes lack"))
 	if q.Pods == 0 {
-		return wording.ByCount(q.Nodes, "pace: the node has the images", fmt.Sprintf("pace: all %d nodes have the images", q.Nodes))
+		return prose.ByCount(q.Nodes, "pace: the node has the images", fmt.Sprintf("pace: all %d nodes have the images", q.Nodes))
 	}
 	if len(q.Accounts) > 0 && q.Needs.Max > 0 {
-		text += fmt.Sprintf(", which needs %s from %s", wording.Plural(q.Needs.Max, "pull"), wording.Registry(q.Accounts[0].Account))
+		text += fmt.Sprintf(", which needs %s from %s", prose.Plural(q.Needs.Max, "pull"), wording.Registry(q.Accounts[0].Account))
 	}
 	when := ". The pulls start now."
 	if q.Verdict == v1alpha1.QuoteHold {

@@ -28,7 +28,7 @@ import (
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/registry"
-	"github.com/pullpace/pace/pacer/wording"
+	"github.com/pullpace/pace/pacer/text/prose"
 )
 
 // askWithin is how long a registry has to answer, so that the controller still waits for us.
@@ -89,7 +89,7 @@ func (p *Probe) answer(ctx context.Context, question *corev1.ConfigMap) error {
 	o, err := send(asking, ask)
 	answer := Answer{ID: ask.ID, Observation: o}
 	if err != nil {
-		answer.Failed = wording.Cut(err.Error(), maxFailed)
+		answer.Failed = prose.Cut(err.Error(), maxFailed)
 	}
 	text, _ := json.Marshal(answer) // cannot fail: it is text, numbers and the present time
 	patch, _ := json.Marshal(map[string]any{"data": map[string]string{answerKey: string(text)}})
@@ -200,7 +200,7 @@ func AnswerTo(data map[string]string, id string) (answer Answer, ok bool, err er
 	if err := check(answer.Observation); err != nil {
 		return Answer{}, false, fmt.Errorf("reading an answer: %w", err)
 	}
-	answer.Failed = wording.Cut(answer.Failed, maxFailed)
+	answer.Failed = prose.Cut(answer.Failed, maxFailed)
 	return answer, true, nil
 }
 
@@ -229,7 +229,7 @@ func check(o quota.Observation) error {
 		return fmt.Errorf("status %d", o.Status)
 	case !limitOK || !remainingOK:
 		return fmt.Errorf("%d of %d units", h.Remaining, h.Limit)
-	case h.Source != wording.Cut(h.Source, maxSource):
+	case h.Source != prose.Cut(h.Source, maxSource):
 		return errors.New("a source that is none")
 	}
 	for _, span := range []time.Duration{h.Window, h.Reset, h.RetryAfter} {

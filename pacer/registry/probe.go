@@ -29,7 +29,7 @@ import (
 	"github.com/pullpace/pace/internal/redact"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/quota"
-	"github.com/pullpace/pace/pacer/wording"
+	"github.com/pullpace/pace/pacer/text/prose"
 )
 
 // Probe asks how much of the limit remains, by a HEAD for the manifest of repository[:tag]. The tag is latest by
@@ -345,7 +345,7 @@ func (c *Client) parse(s string) (manifest, error) {
 // maxText is how many bytes of a foreign text an error may repeat.
 const maxText = 200
 
-func printable(s string) string { return wording.Cut(s, maxText) }
+func printable(s string) string { return prose.Cut(s, maxText) }
 
 // hasControl reports whether s has characters that no header may contain.
 func hasControl(s string) bool {

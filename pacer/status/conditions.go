@@ -17,6 +17,7 @@ import (
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/core/quota"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/pacer/wording"
 )
 
@@ -24,7 +25,7 @@ import (
 const maxMessage = 1024
 
 func newCondition(kind string, status metav1.ConditionStatus, reason core.Reason, message string) metav1.Condition {
-	return metav1.Condition{Type: kind, Status: status, Reason: string(reason), Message: wording.Cut(message, maxMessage)}
+	return metav1.Condition{Type: kind, Status: status, Reason: string(reason), Message: prose.Cut(message, maxMessage)}
 }
 
 func readyCondition(kind, name string, t *Turn) metav1.Condition {
@@ -51,14 +52,14 @@ func slippedCondition(s v1alpha1.PacePolicyStatus) metav1.Condition {
 	}
 	return newCondition(v1alpha1.ConditionNoneSlipped, "False", "Slipped",
 		fmt.Sprintf("%s that this policy covers bypassed the admission webhook and started without being paced. Pace still counts their pulls. The newest: %s",
-			wording.Plural(int(s.Slipped), "pod"), strings.Join(s.NewestSlipped, ", ")))
+			prose.Plural(int(s.Slipped), "pod"), strings.Join(s.NewestSlipped, ", ")))
 }
 
 // unpacedCondition names the registry that refuses most pods of those that nothing paces.
 func unpacedCondition(refused map[string]int, budgets map[string]*v1alpha1.PullBudget) metav1.Condition {
 	worst := withMostPods(refused)
 	return newCondition(v1alpha1.ConditionUnpaced, "True", core.NoBudget,
-		fmt.Sprintf("%s is throttling the pulls of %s, and no PullBudget covers them. %s", worst, wording.Plural(refused[worst], "pod"), unpacedAdvice(worst, budgets)))
+		fmt.Sprintf("%s is throttling the pulls of %s, and no PullBudget covers them. %s", worst, prose.Plural(refused[worst], "pod"), unpacedAdvice(worst, budgets)))
 }
 
 // unknownRegistryCondition names the registry without a PullBudget that has the most pods which wait for a node.
@@ -66,7 +67,7 @@ func unknownRegistryCondition(pods map[string]int) metav1.Condition {
 	host := withMostPods(pods)
 	return newCondition(v1alpha1.ConditionUnknownRegistry, "True", core.NoBudget,
 		fmt.Sprintf("%s without a node passed unpaced, because %s has no PullBudget. Pace contacts a private registry only after a node has pulled from it. "+
-			"If you trust this registry, declare it. Run: %s", wording.Plural(pods[host], "pod"), host, ruleset.PaceIt(host)))
+			"If you trust this registry, declare it. Run: %s", prose.Plural(pods[host], "pod"), host, ruleset.PaceIt(host)))
 }
 
 // withMostPods returns the registry that has the most pods, or nothing if there is none.
@@ -156,7 +157,7 @@ func noSecret(budget *v1alpha1.PullBudget, owners []workload.Owner) string {
 	if m := budget.Spec.Match; m != nil && len(m.PullSecretNames) > 0 {
 		secrets = "none of the pull secrets " + strings.Join(m.PullSecretNames, ", ")
 	}
-	return fmt.Sprintf("the pods of %s and their ServiceAccount have %s", wording.Few(names, maxNamed), secrets)
+	return fmt.Sprintf("the pods of %s and their ServiceAccount have %s", prose.Few(names, maxNamed), secrets)
 }
 
 // explainDoubt says why readings may be of another account than the one that our pulls use, and what follows.
@@ -179,7 +180,7 @@ func explainDoubt(a v1alpha1.AccountStatus, budget *v1alpha1.PullBudget) string 
 // pacedWithoutQuota says what paces an account that has no known rate limit. It is empty if nothing does.
 func pacedWithoutQuota(a v1alpha1.AccountStatus, budget *v1alpha1.PullBudget) string {
 	if limit := budget.Spec.Limit; limit != nil && limit.MaxInFlight > 0 {
-		return "limit.maxInFlight allows " + wording.Plural(limit.MaxInFlight, "pull") + " at once"
+		return "limit.maxInFlight allows " + prose.Plural(limit.MaxInFlight, "pull") + " at once"
 	}
 	if a.Learned != nil {
 		return explainLearned(a.Learned)

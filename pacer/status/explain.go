@@ -28,6 +28,7 @@ import (
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/pacer/wording"
 )
 
@@ -183,7 +184,7 @@ func (e *Explainer) explainGroup(t *tracking.Tracker, holds []engine.Hold, cause
 		}
 		if !whys[i].held {
 			// A condition stays while other pods come and go, so only the Event has figures.
-			lasting := wording.Cut(wording.Cause(h, causes[i])+whyNotPlaced(t, h), maxMessage)
+			lasting := prose.Cut(wording.Cause(h, causes[i])+whyNotPlaced(t, h), maxMessage)
 			note := e.note(holdText(t, thing, h, causes[i]), h)
 			whys[i] = explanation{reason: h.Reason, essence: essence, message: wording.Timed(lasting, h.Expected), note: note, held: true, quiet: quiet}
 		}
@@ -501,7 +502,7 @@ func Quote(f *tracking.FailingPull) string {
 	if f == nil || f.Message == "" {
 		return ""
 	}
-	return fmt.Sprintf("; pod %s/%s: %s", f.Pod.Namespace, f.Pod.Name, wording.Cut(f.Message, MaxQuote))
+	return fmt.Sprintf("; pod %s/%s: %s", f.Pod.Namespace, f.Pod.Name, prose.Cut(f.Message, MaxQuote))
 }
 
 // FailingImage says which image of a revision cannot be pulled, why, and what to do.

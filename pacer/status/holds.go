@@ -12,6 +12,7 @@ import (
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/quota"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/pacer/wording"
 )
 
@@ -40,7 +41,7 @@ func holdsByBudget(t *Turn) map[string][]workloadHold {
 		}
 		name := cmp.Or(t.Tracker.BudgetOf(h.Account), first)
 		// An owner reference, and so the name of a workload, can have any length.
-		byBudget[name] = append(byBudget[name], workloadHold{Hold: h, workload: wording.Cut(g.Workload, maxWorkloadName)})
+		byBudget[name] = append(byBudget[name], workloadHold{Hold: h, workload: prose.Cut(g.Workload, maxWorkloadName)})
 	}
 	return byBudget
 }
@@ -74,7 +75,7 @@ func currentMessage(t *Turn, h engine.Hold) string {
 		return ""
 	}
 	text := wording.Hold("pod", h, strainCause(t.Decision, h)) + whyNotPlaced(t.Tracker, h)
-	return wording.Cut(text, maxMessage)
+	return prose.Cut(text, maxMessage)
 }
 
 // sharedEntries returns one entry for each account and reason. Rare causes get their names first: a reader can then infer that a

@@ -20,7 +20,7 @@ import (
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/feedback"
-	"github.com/pullpace/pace/pacer/wording"
+	"github.com/pullpace/pace/pacer/text/prose"
 )
 
 const (
@@ -80,7 +80,7 @@ func (p *Pauses) Show(ctx context.Context, t *tracking.Tracker, d engine.Decisio
 		condition := conditionPatch{Type: v1alpha1.ConditionRolloutPaused, Directive: "delete"}
 		if isPaused {
 			condition = conditionPatch{Type: v1alpha1.ConditionRolloutPaused, Status: corev1.ConditionTrue, Reason: essenceOfPause(rollout).reason,
-				Message: wording.Cut(FailingRollout(t, rollout), maxMessage), LastTransitionTime: metav1.NewTime(d.At)}
+				Message: prose.Cut(FailingRollout(t, rollout), maxMessage), LastTransitionTime: metav1.NewTime(d.At)}
 		}
 		switch err := p.write(ctx, c.pod, condition); {
 		case err != nil:

@@ -12,7 +12,7 @@ import (
 	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
-	"github.com/pullpace/pace/pacer/wording"
+	"github.com/pullpace/pace/pacer/text/prose"
 )
 
 // setPullSecrets adds to the next status of an anonymous-only PullBudget which pull secrets it covers, and which it
@@ -30,10 +30,10 @@ func pullSecretsCondition(budget string, unpaced []string) metav1.Condition {
 	if len(unpaced) == 0 {
 		return newCondition(v1alpha1.ConditionPullSecretsPaced, "True", "OK", "no pull secret keeps a pod from being paced")
 	}
-	names := wording.Cut(wording.Few(unpaced, maxNamed), maxMessage/3) // the advice must fit too
+	names := prose.Cut(prose.Few(unpaced, maxNamed), maxMessage/3) // the advice must fit too
 	return newCondition(v1alpha1.ConditionPullSecretsPaced, "False", "CredentialsUnknown",
 		fmt.Sprintf("Pulls from Docker Hub with the pull %s %s are not paced, because credentials have their own rate limit and Pace cannot read it. %s",
-			wording.ByCount(len(unpaced), "secret", "secrets"), names, ruleset.HowToPacePullSecrets(budget)))
+			prose.ByCount(len(unpaced), "secret", "secrets"), names, ruleset.HowToPacePullSecrets(budget)))
 }
 
 // unpacedAdvice returns how to have Pace pace the pulls from a registry that no PullBudget covers.

@@ -12,6 +12,7 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/pacer/wording"
 )
 
@@ -68,14 +69,14 @@ func nodesRequestedCondition(scaleUps []engine.ScaleUp) metav1.Condition {
 		pods := first.Unguarded[0]
 		text := wording.Unguarded(pods.Reason)
 		message += fmt.Sprintf(" %s passed unguarded (for example of %s), because %s. %s",
-			wording.Plural(pods.Pods, "pod"), wording.Cut(pods.Workload, maxNameInMessage), text.Cause, text.Advice)
+			prose.Plural(pods.Pods, "pod"), prose.Cut(pods.Workload, maxNameInMessage), text.Cause, text.Advice)
 	}
 	var others []string
 	for _, s := range scaleUps[1:] {
 		others = append(others, summarizeScaleUp(s))
 	}
 	if len(others) > 0 {
-		message += " Other pools in status.scaleUps: " + wording.Few(others, maxNamed)
+		message += " Other pools in status.scaleUps: " + prose.Few(others, maxNamed)
 	}
 	if problem := wording.ScaleUpProblem(first); problem != "" {
 		return newCondition(v1alpha1.ConditionNodesRequested, metav1.ConditionFalse, core.Reason(problem), message)
@@ -88,7 +89,7 @@ const maxNameInMessage = 100
 
 // summarizeScaleUp returns "general (NodesComing, 12 unguarded pods)".
 func summarizeScaleUp(s engine.ScaleUp) string {
-	name := wording.Cut(cmp.Or(s.Name, "of "+cmp.Or(s.Workload, "unknown name")), maxNameInMessage)
+	name := prose.Cut(cmp.Or(s.Name, "of "+cmp.Or(s.Workload, "unknown name")), maxNameInMessage)
 	unguarded := 0
 	for _, pods := range s.Unguarded {
 		unguarded += pods.Pods
@@ -96,5 +97,5 @@ func summarizeScaleUp(s engine.ScaleUp) string {
 	if unguarded == 0 {
 		return fmt.Sprintf("%s (%s)", name, s.State)
 	}
-	return fmt.Sprintf("%s (%s, %s)", name, s.State, wording.Plural(unguarded, "unguarded pod"))
+	return fmt.Sprintf("%s (%s, %s)", name, s.State, prose.Plural(unguarded, "unguarded pod"))
 }

@@ -13,7 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/wording"
+	"github.com/pullpace/pace/pacer/text/prose"
 )
 
 // order records who gave an order. People give orders by annotations, and could write any name there. So the webhook
@@ -28,7 +28,7 @@ func (w *Webhook) order(ctx context.Context, req admission.Request) admission.Re
 		log.FromContext(ctx).Error(err, "annotation not decoded, object admitted unchanged")
 		return admission.Allowed("")
 	}
-	s := stamper{user: wording.Cut(req.UserInfo.Username, 253), now: w.Clock.Now().UTC(), before: before, after: after, stamped: labels.Merge(after, nil)}
+	s := stamper{user: prose.Cut(req.UserInfo.Username, 253), now: w.Clock.Now().UTC(), before: before, after: after, stamped: labels.Merge(after, nil)}
 	s.stampOrders()
 	annotated := func(annotations map[string]string) client.Object {
 		return &metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Annotations: annotations}}
@@ -131,7 +131,7 @@ func (s *stamper) parse(text string) v1alpha1.Order {
 	if err != nil {
 		order = v1alpha1.Order{Reason: text}
 	}
-	order.By, order.Reason = s.user, wording.Cut(order.Reason, 500)
+	order.By, order.Reason = s.user, prose.Cut(order.Reason, 500)
 	if order.At.IsZero() || order.At.After(s.now) {
 		order.At = s.now
 	}

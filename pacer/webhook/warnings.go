@@ -23,6 +23,7 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/quota"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/pacer/wording"
 )
 
@@ -157,7 +158,7 @@ func warnings(workload string, q v1alpha1.PodQuote) (out []string) {
 		out = append(out, wording.Warning(text))
 	}
 	if room := q.MaxGated - q.Gated; notHeld == "" && q.Verdict == v1alpha1.QuoteHold && q.Pods > room {
-		out = append(out, wording.Warning(fmt.Sprintf("pace: At most %s per namespace can be held, and %d already are, so the rest of %s starts now.", wording.Plural(int(q.MaxGated), "pod"), q.Gated, workload)))
+		out = append(out, wording.Warning(fmt.Sprintf("pace: At most %s per namespace can be held, and %d already are, so the rest of %s starts now.", prose.Plural(int(q.MaxGated), "pod"), q.Gated, workload)))
 	}
 	return out
 }
@@ -192,7 +193,7 @@ func pullsNeeded(a v1alpha1.QuotedAccount, q v1alpha1.PodQuote) string {
 	case q.Placement != "" && len(q.Accounts) == 1:
 		return q.Placement
 	case a.Needs.Min == a.Needs.Max:
-		return wording.Plural(int(a.Needs.Max), "pull")
+		return prose.Plural(int(a.Needs.Max), "pull")
 	}
 	return fmt.Sprintf("%d-%d pulls", a.Needs.Min, a.Needs.Max)
 }

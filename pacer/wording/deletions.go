@@ -6,6 +6,7 @@ import (
 
 	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/internal/shell"
+	"github.com/pullpace/pace/pacer/text/prose"
 )
 
 // risk completes the sentence "The deletion is held, because ...".
@@ -59,7 +60,7 @@ func FailingDeletion(node, image, cause string) string {
 
 // RejectedDeletion is the hold reason of a pod whose replacement cannot be created.
 func RejectedDeletion(rejection string) string {
-	return "Failing: This pod keeps running, because the API server rejects its replacement: " + Cut(rejection, 400) + "."
+	return "Failing: This pod keeps running, because the API server rejects its replacement: " + prose.Cut(rejection, 400) + "."
 }
 
 // WaitingReplacement is the message in the condition of a gated pod that waits for an old one.
@@ -90,7 +91,7 @@ func UnprovenReplacement(workload, namespace, image, cause string, until time.Ti
 // RejectedReplacement is that note if the new pods cannot be created.
 func RejectedReplacement(workload, namespace, rejection string, until time.Time) string {
 	return Event(fmt.Sprintf("The old pods keep running, because the API server rejects the new ones: %s. The rollout continues when it accepts them, or at %s. %s",
-		Cut(rejection, 400), until.UTC().Format(time.RFC3339), overrideAdvice(workload, namespace)))
+		prose.Cut(rejection, 400), until.UTC().Format(time.RFC3339), overrideAdvice(workload, namespace)))
 }
 
 // Unprotected is the note of the Event on a workload whose pod was deleted, because it could not be marked.
@@ -124,9 +125,9 @@ func NotPrePulled(obstacle string) string {
 // cannotPull takes an empty node if only a probe has failed.
 func cannotPull(node, image, cause string) string {
 	if node == "" {
-		return fmt.Sprintf("a probe for %s fails: %s.", Cut(image, 200), Cut(cause, 200))
+		return fmt.Sprintf("a probe for %s fails: %s.", prose.Cut(image, 200), prose.Cut(cause, 200))
 	}
-	return fmt.Sprintf("node %s cannot pull %s: %s.", node, Cut(image, 200), Cut(cause, 200))
+	return fmt.Sprintf("node %s cannot pull %s: %s.", node, prose.Cut(image, 200), prose.Cut(cause, 200))
 }
 
 const untilItPulls = "The rollout continues when the pull succeeds, and ends if you roll back."
@@ -138,7 +139,7 @@ func DeniedDeletion(workload, namespace, why string, until time.Time) string {
 	if !until.IsZero() {
 		end = fmt.Sprintf("The rollout continues when the new images can be pulled, or at %s unless a pre-pull fails.", until.UTC().Format(time.RFC3339))
 	}
-	return fmt.Sprintf("%s %s %s", Cut(why, 500), end, overrideAdvice(workload, namespace))
+	return fmt.Sprintf("%s %s %s", prose.Cut(why, 500), end, overrideAdvice(workload, namespace))
 }
 
 func overrideAdvice(workload, namespace string) string {
@@ -151,7 +152,7 @@ func DeniedEviction(node, why string, failing bool, until time.Time) string {
 	if failing {
 		end = fmt.Sprintf("Stop the drain or correct the pull before %s, when the eviction passes anyway.", until.UTC().Format(time.RFC3339))
 	}
-	return fmt.Sprintf("%s %s %s", Cut(why, 500), end, drainAdvice(node))
+	return fmt.Sprintf("%s %s %s", prose.Cut(why, 500), end, drainAdvice(node))
 }
 
 // DeniedFailingEviction answers the eviction of a pod that would return with a failing template. until is zero unless its node is drained.

@@ -5,12 +5,13 @@ import (
 	"time"
 
 	"github.com/pullpace/pace/pacer/core/engine"
+	"github.com/pullpace/pace/pacer/text/prose"
 )
 
 // NotReplaced says why Pace leaves pods waiting whose replacements would start sooner. until may be zero.
 func NotReplaced(pods int, o engine.Obstacle, now, until time.Time, zone *time.Location) string {
 	return fmt.Sprintf("%s %s for the registry, and the kubelet keeps trying. Pace does not replace %s%s",
-		Plural(pods, "pod"), ByCount(pods, "is waiting", "are waiting"), ByCount(pods, "it", "them"), because(o, now, until, zone))
+		prose.Plural(pods, "pod"), prose.ByCount(pods, "is waiting", "are waiting"), prose.ByCount(pods, "it", "them"), because(o, now, until, zone))
 }
 
 func because(o engine.Obstacle, now, until time.Time, zone *time.Location) string {

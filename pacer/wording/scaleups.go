@@ -7,13 +7,14 @@ import (
 	"time"
 
 	"github.com/pullpace/pace/pacer/core/engine"
+	"github.com/pullpace/pace/pacer/text/prose"
 )
 
 // ScaleUp says what happens in a pool that grows, why, until when, and what to do. clock writes a time for the reader.
 func ScaleUp(s engine.ScaleUp, clock func(time.Time) string) string {
 	registry := Registry(string(s.Account))
 	deadline := clock(s.Deadline)
-	waiting := Plural(s.Waiting, "pod") + ByCount(s.Waiting, " waits", " wait")
+	waiting := prose.Plural(s.Waiting, "pod") + prose.ByCount(s.Waiting, " waits", " wait")
 	switch s.State {
 	case engine.ScaleUpWaitingForQuota:
 		return fmt.Sprintf("%s for new nodes. Pace requests the nodes once %s has quota for their pulls. The first hold expires by %s. "+

@@ -8,46 +8,19 @@ import (
 	"fmt"
 	"strings"
 	"time"
-	"unicode"
-	"unicode/utf8"
 
-	"github.com/pullpace/pace/internal/redact"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/core/quota"
+	"github.com/pullpace/pace/pacer/text/prose"
 )
 
-// Cut returns a text as one printable line of at most n bytes. Parts of it may come from somebody we do not trust: a
-// registry, a kubelet, another admission webhook, or whoever wrote an object. URLs lose their credentials, because more
-// people can read Events and statuses than the place that the text came from.
-func Cut(s string, n int) string {
-	s = redact.Credentials(s)
-	more := ""
-	if len(s) > n {
-		more = "..."
-		n = max(n-len(more), 0)
-		for n > 0 && !utf8.RuneStart(s[n]) {
-			n--
-		}
-		s = s[:n]
-	}
-	return strings.Map(func(r rune) rune {
-		switch {
-		case r == '\n' || r == '\t' || r == '\r':
-			return ' '
-		case r == utf8.RuneError || !unicode.IsPrint(r):
-			return '?'
-		}
-		return r
-	}, s) + more
-}
-
 // Event returns a text that fits into an Event. The API allows 1024 bytes.
-func Event(s string) string { return Cut(s, 800) }
+func Event(s string) string { return prose.Cut(s, 800) }
 
 // Warning returns a text that fits into a Warning. The API server cuts it at 256 bytes.
-func Warning(s string) string { return Cut(s, 250) }
+func Warning(s string) string { return prose.Cut(s, 250) }
 
 // Reason explains a Reason of a pod in a few words.
 func Reason(r core.Reason) string {
@@ -78,35 +51,6 @@ var grades = map[quota.Grade]string{
 	quota.GradeMismatch: Reason(core.IdentityMismatch),
 }
 
-// Plural writes a number of things: "1 pod", "2 pods", "2 registries", "2 patches".
-func Plural[N ~int | ~int32 | ~int64](n N, thing string) string {
-	if n == 1 {
-		return "1 " + thing
-	}
-	if stem, ok := strings.CutSuffix(thing, "y"); ok {
-		thing = stem + "ie"
-	} else if strings.HasSuffix(thing, "ch") {
-		thing += "e"
-	}
-	return fmt.Sprintf("%d %ss", n, thing)
-}
-
-// ByCount returns the words that go with a count: "has" for 1, else "have".
-func ByCount[N ~int | ~int32 | ~int64](n N, one, several string) string {
-	if n == 1 {
-		return one
-	}
-	return several
-}
-
-// Few lists up to n things, and says how many more there are.
-func Few(all []string, n int) string {
-	if len(all) > n {
-		return strings.Join(all[:n], ", ") + fmt.Sprintf(" and %d more", len(all)-n)
-	}
-	return strings.Join(all, ", ")
-}
-
 // Registry returns what people call an account.
 func Registry(account string) string {
 	name := strings.TrimSuffix(account, "/anonymous")
@@ -122,7 +66,7 @@ func Hold(thing string, h engine.Hold, cause string) string {
 	text := Reason(h.Reason)
 	switch {
 	case h.StartRate:
-		text = Registry(string(h.Account)) + " " + SpacesStarts + "; waiting: " + Plural(h.Count, thing) + showsTheLimit
+		text = Registry(string(h.Account)) + " " + SpacesStarts + "; waiting: " + prose.Plural(h.Count, thing) + showsTheLimit
 	case h.Reason == core.RegistryBusy && h.Account != "":
 		text = busy(thing, h, cause)
 	case h.Reason == core.WaitingForNode:
@@ -132,7 +76,7 @@ func Hold(thing string, h engine.Hold, cause string) string {
 	case h.Account != "":
 		text = remaining(h) + "; " + needed(thing, h)
 		if h.Ahead > 0 {
-			text += fmt.Sprintf("; ahead: %s", Plural(h.Ahead, thing))
+			text += fmt.Sprintf("; ahead: %s", prose.Plural(h.Ahead, thing))
 		}
 	}
 	if h.First {
@@ -195,15 +139,15 @@ func Unit(requests bool) string {
 // may wait for quota and have no price yet.
 func needed(thing string, h engine.Hold) string {
 	if h.Need == 0 {
-		return "waiting: " + Plural(h.Count, thing)
+		return "waiting: " + prose.Plural(h.Count, thing)
 	}
-	return fmt.Sprintf("needed: up to %s for %s", Plural(h.Need, Unit(h.Requests)), Plural(h.Count, thing))
+	return fmt.Sprintf("needed: up to %s for %s", prose.Plural(h.Need, Unit(h.Requests)), prose.Plural(h.Count, thing))
 }
 
 // awaitsNodes says for how many pods of a hold Pace has asked for nodes, and what limits them.
 func awaitsNodes(h engine.Hold) string {
 	text := fmt.Sprintf("no node has room; Pace has asked the autoscaler for nodes for %s, and will group them there to save pulls from %s",
-		Plural(h.NodesFor, "pod"), Registry(string(h.Account)))
+		prose.Plural(h.NodesFor, "pod"), Registry(string(h.Account)))
 	if rest := h.Count - h.NodesFor; rest > 0 {
 		text += fmt.Sprintf("; the quota does not cover %d more yet", rest)
 	}
@@ -214,9 +158,9 @@ func awaitsNodes(h engine.Hold) string {
 // pull does.
 func busy(thing string, h engine.Hold, cause string) string {
 	text := cmp.Or(cause, Registry(string(h.Account))+atItsLimit)
-	text += fmt.Sprintf("; %s %s as other pulls finish", Plural(h.Count, thing), ByCount(h.Count, "starts", "start"))
+	text += fmt.Sprintf("; %s %s as other pulls finish", prose.Plural(h.Count, thing), prose.ByCount(h.Count, "starts", "start"))
 	if h.Ahead > 0 {
-		text += fmt.Sprintf("; ahead: %s", Plural(h.Ahead, thing))
+		text += fmt.Sprintf("; ahead: %s", prose.Plural(h.Ahead, thing))
 	}
 	return text + showsTheLimit
 }
@@ -255,7 +199,7 @@ func remaining(h engine.Hold) string {
 	name := Registry(string(h.Account))
 	left := fmt.Sprintf("%s's rate limit is exhausted", name)
 	if h.Free > 0 {
-		left = fmt.Sprintf("%s has %s left", name, Plural(h.Free, Unit(h.Requests)))
+		left = fmt.Sprintf("%s has %s left", name, prose.Plural(h.Free, Unit(h.Requests)))
 	}
 	switch h.Reason {
 	case core.WaitingForReading:

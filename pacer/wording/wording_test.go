@@ -13,6 +13,7 @@ import (
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/quota"
+	"github.com/pullpace/pace/pacer/text/prose"
 )
 
 // hostile is a text from somebody who hopes that it reaches a terminal. It has colours, a title, C1 controls, marks
@@ -25,15 +26,15 @@ func printable(s string) bool {
 
 func TestTextsOfOthersBecomeOnePrintableLine(t *testing.T) {
 	t.Parallel()
-	if got := Cut(hostile, 200); !printable(got) || !strings.Contains(got, "denied") {
+	if got := prose.Cut(hostile, 200); !printable(got) || !strings.Contains(got, "denied") {
 		t.Errorf("%q is not fit to be shown", got)
 	}
 	for n := range 40 {
-		if got := Cut(strings.Repeat("é\u202e", 20), n); !printable(got) || len(got) > n+len("...") {
+		if got := prose.Cut(strings.Repeat("é\u202e", 20), n); !printable(got) || len(got) > n+len("...") {
 			t.Errorf("cut to %d: %q", n, got)
 		}
 	}
-	if got := Cut("short", 5); got != "short" {
+	if got := prose.Cut("short", 5); got != "short" {
 		t.Errorf("%q", got)
 	}
 }
@@ -103,7 +104,7 @@ func TestUntimedLeavesOtherTexts(t *testing.T) {
 func TestPluralsAreEnglish(t *testing.T) {
 	t.Parallel()
 	for thing, want := range map[string]string{"pod": "2 pods", "registry": "2 registries", "patch": "2 patches"} {
-		if got := Plural(2, thing); got != want {
+		if got := prose.Plural(2, thing); got != want {
 			t.Errorf("two of %q are %q, want %q", thing, got, want)
 		}
 	}
@@ -129,7 +130,7 @@ func TestOnlyAKnownQuotaIsCalledUsedUp(t *testing.T) {
 // The URL is cut before its @, after which the password would no longer be recognized.
 func TestCredentialsAreRemovedBeforeATextIsCut(t *testing.T) {
 	t.Parallel()
-	if got, want := Cut("denied: https://bot:madeup@policy.test/check/pods", 30), "denied: https://policy.test..."; got != want {
+	if got, want := prose.Cut("denied: https://bot:madeup@policy.test/check/pods", 30), "denied: https://policy.test..."; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/pullpace/pace/internal/registries"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
@@ -49,7 +49,7 @@ func (s *capture) resolveAliases() {
 		return slices.Contains(s.plan.Outages, host) || slices.Contains(s.plan.Outages, registries.QuotaHost(host))
 	}
 	s.plan.Mirrors = slices.DeleteFunc(s.plan.Mirrors, func(host string) bool { return !slices.Contains(hosts, host) })
-	s.plan.Outages = sets.List(sets.New(view.Where(hosts, isDown)...))
+	s.plan.Outages = sets.List(sets.New(lists.Filter(hosts, isDown)...))
 }
 
 // isArranged reports whether the pulls from a host have credentials or a mirror, or an alias has a declared limit.

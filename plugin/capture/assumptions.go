@@ -5,8 +5,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/plugin/internal/draft"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/simulate/report"
 	"github.com/pullpace/pace/simulate/scenario"
 )
@@ -27,7 +28,7 @@ func (s *capture) assumes(code string) bool {
 // assumeOf records an assumption if it has objects. A %s in its message stands for their number with the noun.
 func (s *capture) assumeOf(noun string, a scenario.Assumption) {
 	if len(a.Objects) > 0 {
-		a.Message = fmt.Sprintf(a.Message, view.Noun(len(a.Objects), noun))
+		a.Message = fmt.Sprintf(a.Message, prose.Plural(len(a.Objects), noun))
 		s.assume(a)
 	}
 }
@@ -44,7 +45,7 @@ func (s *capture) assumeOfPrivate(noun string, a scenario.Assumption) {
 
 // namesOf returns the names of the scenario's workloads that match.
 func (s *capture) namesOf(matches func(*workload) bool) []string {
-	return view.Each(view.Where(s.sortedWorkloads(), matches), func(w *workload) string { return w.name })
+	return lists.Map(lists.Filter(s.sortedWorkloads(), matches), func(w *workload) string { return w.name })
 }
 
 // roundTrip is the assumed time of a request to a registry or a mirror. Without any, a kubelet would check its images so fast
@@ -98,7 +99,7 @@ const (
 // draftAssumptions returns the assumptions, the weightiest first. What is not counted keeps the order in which to resolve it.
 func (s *capture) draftAssumptions() (assumptions []draft.Assumption) {
 	all := scenario.ByWeight(s.assumptions)
-	missing := len(view.Where(all, func(a scenario.Assumption) bool { return a.Weight == scenario.NotCounted }))
+	missing := len(lists.Filter(all, func(a scenario.Assumption) bool { return a.Weight == scenario.NotCounted }))
 	byStake := report.ByStake()
 	slices.SortStableFunc(all[missing:], func(a, b scenario.Assumption) int { return byStake(a.Code, b.Code) })
 	for _, a := range scenario.ByWeight(all) {
@@ -108,7 +109,7 @@ func (s *capture) draftAssumptions() (assumptions []draft.Assumption) {
 			most = mostUncounted
 		}
 		for _, object := range a.Objects[:min(len(a.Objects), most)] {
-			drafted.Objects = append(drafted.Objects, view.Clean(object))
+			drafted.Objects = append(drafted.Objects, prose.Clean(object))
 		}
 		if more := len(a.Objects) - most; more > 0 {
 			drafted.Objects = append(drafted.Objects, report.Grouped(int64(more))+" more")

@@ -11,18 +11,19 @@ import (
 	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/registries"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/plugin/internal/draft"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
 // budgetsOf returns the valid PullBudgets of a registry, those for all pods first. The first stands for all pulls.
 func (s *capture) budgetsOf(host string) []v1alpha1.PullBudget {
-	valid := view.Where(s.Budgets, func(b v1alpha1.PullBudget) bool {
+	valid := lists.Filter(s.Budgets, func(b v1alpha1.PullBudget) bool {
 		return inspect.Host(b.Spec.Registry) == host && len(b.Spec.Validate()) == 0
 	})
 	forAllPods := func(b v1alpha1.PullBudget) bool { return b.Spec.Match == nil }
-	first := view.Where(valid, forAllPods)
+	first := lists.Filter(valid, forAllPods)
 	return append(first, slices.DeleteFunc(valid, forAllPods)...)
 }
 
@@ -127,7 +128,7 @@ func (s *capture) shareOf(host string, limit rateLimit) []draft.Limiter {
 	}
 	s.assume(scenario.Assumption{
 		Code: "Share", Weight: scenario.Assumed, Objects: []string{s.names.registry(host)},
-		Message: "Other clusters are assumed to leave only the share in the PullBudget, which is " + view.Noun(int(pulls), "pull") + " per window.",
+		Message: "Other clusters are assumed to leave only the share in the PullBudget, which is " + prose.Plural(int(pulls), "pull") + " per window.",
 		Action:  "Edit the PullBudget's `share`, or the scenario's `limiters`.",
 	})
 	limiter.Limit = &pulls

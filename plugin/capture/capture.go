@@ -26,7 +26,7 @@ import (
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/plugin/internal/draft"
 	"github.com/pullpace/pace/plugin/internal/guess"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
@@ -132,7 +132,7 @@ func read(c Cluster, names Names) *capture {
 
 // hosts returns the registries of all images and budgets, sorted by their names in the file.
 func (s *capture) hosts() []string {
-	seen := sets.New(view.Each(s.Budgets, func(b v1alpha1.PullBudget) string { return inspect.Host(b.Spec.Registry) })...)
+	seen := sets.New(lists.Map(s.Budgets, func(b v1alpha1.PullBudget) string { return inspect.Host(b.Spec.Registry) })...)
 	for _, i := range s.images {
 		seen.Insert(i.host)
 	}
@@ -148,7 +148,7 @@ const upgradeSteps = 12
 func Upgrade(c Cluster, replaced func(*corev1.Node) bool, count int) (*scenario.Scenario, error) {
 	s := read(c, Plain())
 	for _, p := range s.pools {
-		nodes := max(min(len(view.Where(p.nodes, replaced)), count), 0)
+		nodes := max(min(len(lists.Filter(p.nodes, replaced)), count), 0)
 		count -= nodes
 		p.spared = p.size - nodes
 	}

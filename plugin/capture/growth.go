@@ -16,9 +16,10 @@ import (
 	"github.com/pullpace/pace/internal/kube/inspect"
 	kubeworkload "github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/plugin/internal/draft"
 	"github.com/pullpace/pace/plugin/internal/guess"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
@@ -27,17 +28,17 @@ const MaxNodes = 500_000
 
 // grow adds nodes to all pools in proportion, and pods for them to run.
 func (s *capture) grow() error {
-	from := view.Sum(s.pools, func(p *pool) int { return p.size })
+	from := lists.Sum(s.pools, func(p *pool) int { return p.size })
 	to := s.plan.NodesAfter(from)
 	switch {
 	case s.Pool != nil && to <= from:
-		return fmt.Errorf("a pool of %s cannot grow to %d; ask for more nodes, as with --grow-to %d", view.Noun(from, "usable node"), to, 2*from)
+		return fmt.Errorf("a pool of %s cannot grow to %d; ask for more nodes, as with --grow-to %d", prose.Plural(from, "usable node"), to, 2*from)
 	case from == 0 && len(s.unusableNodes) > 0:
 		return errors.New("all nodes are tainted or cordoned; name the pool that grows, as nodepool/NAME")
 	case to <= from || from == 0:
-		return fmt.Errorf("a cluster of %s cannot grow to %d; ask for more nodes, as with --grow-to %d", view.Noun(from, "usable node"), to, 2*max(from, 1))
+		return fmt.Errorf("a cluster of %s cannot grow to %d; ask for more nodes, as with --grow-to %d", prose.Plural(from, "usable node"), to, 2*max(from, 1))
 	case to > MaxNodes:
-		return fmt.Errorf("a cluster of %s cannot grow to %d: a scenario has at most %d nodes", view.Noun(from, "usable node"), to, MaxNodes)
+		return fmt.Errorf("a cluster of %s cannot grow to %d: a scenario has at most %d nodes", prose.Plural(from, "usable node"), to, MaxNodes)
 	}
 	s.timelineComment = fmt.Sprintf("The cluster grows from %d to %d nodes.", from, to)
 	seen, added := 0, 0
@@ -50,7 +51,7 @@ func (s *capture) grow() error {
 		s.growNamedPool(from, to)
 		return nil
 	}
-	for _, p := range view.Where(s.pools, func(p *pool) bool { return p.added > 0 }) {
+	for _, p := range lists.Filter(s.pools, func(p *pool) bool { return p.added > 0 }) {
 		s.timeline = append(s.timeline, draft.Event{AddNodes: &draft.AddNodes{Pool: p.name, Count: p.added}})
 	}
 	before, after := 0, 0 // pods
@@ -129,7 +130,7 @@ func (s *capture) sizeAutoscaled() {
 			continue
 		}
 		possible, _ := s.mostReplicas(w)
-		possible = min(possible, scenario.MaxPods*view.Sum(s.pools, func(p *pool) int { return p.size }))
+		possible = min(possible, scenario.MaxPods*lists.Sum(s.pools, func(p *pool) int { return p.size }))
 		most := max(min(w.scaled.most, possible), w.replicas)
 		if w.scaled.fewest >= most {
 			continue

@@ -12,7 +12,7 @@ import (
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/plugin/internal/guess"
 	"github.com/pullpace/pace/plugin/internal/manifest"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
@@ -44,10 +44,10 @@ func (s *capture) pathName(path string) string {
 func (s *capture) assumeGuesses() {
 	for _, wording := range guess.Wordings() {
 		for _, side := range []guess.Side{guess.High, guess.Low} {
-			taken := view.Where(s.guesses, func(g guess.Guess) bool { return g.Code == wording.Code && g.Side == side })
+			taken := lists.Filter(s.guesses, func(g guess.Guess) bool { return g.Code == wording.Code && g.Side == side })
 			s.assumeOf(wording.Noun, scenario.Assumption{
 				Code: string(wording.Code), Weight: scenario.Assumed, Message: wording.Message(side),
-				Objects: distinct(view.Each(taken, func(g guess.Guess) string { return g.Subject })),
+				Objects: lists.Distinct(lists.Map(taken, func(g guess.Guess) string { return g.Subject })),
 				Action:  "To change that, use --assume " + string(wording.Code) + "=" + string(side.Opposite()) + ".",
 			})
 		}
@@ -60,7 +60,7 @@ func (s *capture) dropNamesakes() {
 	if len(s.namesakes) == 0 {
 		return
 	}
-	all := view.Where(s.sortedWorkloads(), func(w *workload) bool { return w.writtenAs.Name != "" })
+	all := lists.Filter(s.sortedWorkloads(), func(w *workload) bool { return w.writtenAs.Name != "" })
 	slices.SortStableFunc(all, func(a, b *workload) int {
 		return cmp.Or(max(a.replicas, a.maximum)-max(b.replicas, b.maximum), len(a.pulls)-len(b.pulls), cmp.Compare(imagesOf(a), imagesOf(b)))
 	})
@@ -76,7 +76,7 @@ func (s *capture) dropNamesakes() {
 
 // imagesOf returns the images of a workload as a text that does not depend on the order of its containers.
 func imagesOf(w *workload) string {
-	images := view.Each(w.pulls, func(p inspect.Pull) string { return string(p.Image) })
+	images := lists.Map(w.pulls, func(p inspect.Pull) string { return string(p.Image) })
 	slices.Sort(images)
 	return strings.Join(images, " ")
 }
@@ -99,7 +99,7 @@ func (s *capture) withSetups(setups []manifest.Setup) Plan {
 			case setup.Kind == manifest.Mirror:
 				g.Code = guess.RepositoryMirror
 				if s.decide(g, guess.High).Side == guess.Low {
-					plan.Mirrors = view.AppendNew(plan.Mirrors, host)
+					plan.Mirrors = lists.AppendNew(plan.Mirrors, host)
 				}
 			case host == core.DockerHub && isAnonymous:
 				g.Code = guess.RepositoryLogin
@@ -115,13 +115,13 @@ func (s *capture) withSetups(setups []manifest.Setup) Plan {
 // loginsOfPods returns the pull secrets that are likely to be for Docker Hub: by their names, or because a pod pulls from nowhere else.
 func (s *capture) loginsOfPods() (setups []manifest.Setup) {
 	for _, w := range s.sortedWorkloads() {
-		fromHub := len(view.Where(w.pulls, func(p inspect.Pull) bool { return p.Host == core.DockerHub }))
+		fromHub := len(lists.Filter(w.pulls, func(p inspect.Pull) bool { return p.Host == core.DockerHub }))
 		if fromHub == 0 || !s.mayLogIn(w, core.DockerHub) {
 			continue
 		}
 		for _, secret := range s.pullSecretsOf(w) {
 			if fromHub == len(w.pulls) || manifest.NamesDockerHub(secret.Name) {
-				setups = view.AppendNew(setups, manifest.Setup{Kind: manifest.Login, Registry: core.DockerHub, Source: "Secret/" + secret.Name})
+				setups = lists.AppendNew(setups, manifest.Setup{Kind: manifest.Login, Registry: core.DockerHub, Source: "Secret/" + secret.Name})
 			}
 		}
 	}

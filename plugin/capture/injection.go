@@ -9,7 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/pullpace/pace/pacer/core"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
@@ -59,7 +59,7 @@ func (s *capture) assumeInjections(all []corev1.Namespace) {
 	var objects []string
 	for _, w := range s.sortedWorkloads() {
 		if keys := injections(w.sample, namespaces[w.owner.Namespace]); len(keys) > 0 {
-			objects = append(objects, w.name+": "+view.Enumerate(keys, "and"))
+			objects = append(objects, w.name+": "+prose.Enumerate(keys, "and"))
 		}
 	}
 	s.assumeOfPrivate("workload", scenario.Assumption{

@@ -11,7 +11,7 @@ import (
 
 	kubeworkload "github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/plugin/internal/draft"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
@@ -29,7 +29,7 @@ func (s *capture) batchSize(w *workload) int {
 	if job == nil || w.maximum == 0 {
 		return w.maximum
 	}
-	nodes := view.Sum(s.pools, func(p *pool) int { return p.size + p.added })
+	nodes := lists.Sum(s.pools, func(p *pool) int { return p.size + p.added })
 	return max(w.maximum, min(int(ptr.Deref(job.Spec.Completions, 0)), nodes))
 }
 

@@ -12,7 +12,7 @@ import (
 	"github.com/pullpace/pace/internal/kube/inspect"
 	kubeworkload "github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/plugin/internal/draft"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
@@ -94,7 +94,7 @@ func (s *capture) addTemplate(owner kubeworkload.Owner, template *corev1.PodTemp
 	}
 	w := &workload{
 		name: s.names.called("workload", fullName(owner)), owner: owner, replicas: replicas, sample: sample,
-		pools: sets.New(view.Each(s.pools, func(p *pool) string { return p.name })...),
+		pools: sets.New(lists.Map(s.pools, func(p *pool) string { return p.name })...),
 	}
 	s.workloads[owner] = w
 	w.pulls = s.addImages(sample)

@@ -9,7 +9,7 @@ import (
 	"github.com/pullpace/pace/internal/kube/inspect"
 	kubeworkload "github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/core"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
@@ -26,7 +26,7 @@ type puller struct {
 }
 
 func (s *capture) pullers() []puller {
-	all := view.Each(s.sortedWorkloads(), func(w *workload) puller {
+	all := lists.Map(s.sortedWorkloads(), func(w *workload) puller {
 		return puller{name: w.name, namespace: w.owner.Namespace, secrets: s.pullSecretsOf(w), pulls: w.pulls}
 	})
 	for _, p := range s.pools {
@@ -60,7 +60,7 @@ func (s *capture) separateLogin() {
 	anonymous, ofAnonymous := sets.New[string](), sets.New[core.Image]()
 	isOnPods := false
 	for _, p := range s.pullers() {
-		for _, pull := range view.Where(p.pulls, func(pull inspect.Pull) bool { return pull.Host == core.DockerHub }) {
+		for _, pull := range lists.Filter(p.pulls, func(pull inspect.Pull) bool { return pull.Host == core.DockerHub }) {
 			hasLogin := s.mayBeFor(core.DockerHub, p.namespace, p.secrets)
 			isOnPods = isOnPods || hasLogin || slices.ContainsFunc(p.secrets, func(ref corev1.LocalObjectReference) bool { return s.isMissing(p.namespace, ref) })
 			if !hasLogin {

@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	batchv1 "k8s.io/api/batch/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/utils/ptr"
@@ -17,10 +16,10 @@ import (
 	kubeworkload "github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
-	"github.com/pullpace/pace/plugin/cluster"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/plugin/internal/draft"
 	"github.com/pullpace/pace/plugin/internal/manifest"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
@@ -42,7 +41,7 @@ func DraftManifests(m Manifests, name string, names Names, plan Plan) (*draft.Sc
 		s.assumeOmissions(m.Files)
 		s.surround(m.Files.Surroundings, m.Namespace)
 		for _, w := range m.Files.Workloads {
-			s.declare(w, cmp.Or(w.Deployment.Namespace, m.Namespace))
+			s.declare(w, cmp.Or(w.Description.Namespace, m.Namespace))
 		}
 		if !isIncomplete(m.Files) { // the images, and the registries that the plan names, may be in what is missing
 			if len(s.images) == 0 {
@@ -60,8 +59,8 @@ func DraftManifests(m Manifests, name string, names Names, plan Plan) (*draft.Sc
 		s.stopIdleHooks()
 		s.assumeOperators(m.Files)
 		s.assumeInjections(m.Files.Surroundings.Namespaces)
-		s.plan.Outages = view.Where(s.plan.Outages, s.pullsFrom)
-		s.plan.Mirrors = view.Where(s.plan.Mirrors, s.pullsFrom)
+		s.plan.Outages = lists.Filter(s.plan.Outages, s.pullsFrom)
+		s.plan.Mirrors = lists.Filter(s.plan.Mirrors, s.pullsFrom)
 		s.plan = s.withSetups(m.Files.Surroundings.Setups)
 		if err := s.planEvents(); err != nil {
 			return nil, err
@@ -95,8 +94,8 @@ func (s *capture) surround(with manifest.Surroundings, namespace string) {
 		}
 		return len(errs) == 0
 	}
-	s.Budgets = view.Where(with.Budgets, func(b v1alpha1.PullBudget) bool { return isValid("PullBudget "+b.Name, b.Spec.Validate()) })
-	s.Policies = view.Where(with.Policies, func(p v1alpha1.PacePolicy) bool { return isValid("PacePolicy "+p.Name, p.Spec.Validate()) })
+	s.Budgets = lists.Filter(with.Budgets, func(b v1alpha1.PullBudget) bool { return isValid("PullBudget "+b.Name, b.Spec.Validate()) })
+	s.Policies = lists.Filter(with.Policies, func(p v1alpha1.PacePolicy) bool { return isValid("PacePolicy "+p.Name, p.Spec.Validate()) })
 	s.assumeOfPrivate("object", scenario.Assumption{
 		Code: "InvalidPaceObjects", Weight: scenario.LeftOut, Objects: invalid,
 		Message: "The scenario leaves out %s that Pace would reject.",
@@ -105,24 +104,23 @@ func (s *capture) surround(with manifest.Surroundings, namespace string) {
 
 // declare adds a workload of a file, and its object as if a cluster had it.
 func (s *capture) declare(w manifest.Workload, namespace string) {
-	d := w.Deployment
+	d := w.Description
 	name := cmp.Or(strings.TrimRight(d.Name, "-."), "unnamed") // a generateName ends with a dash
-	owner := kubeworkload.Owner{Kind: d.Kind, Namespace: namespace, Name: name}
+	owner := kubeworkload.Owner{Kind: string(d.Kind), Namespace: namespace, Name: name}
 	for first := owner; s.workloads[owner] != nil; { // one custom resource may have several kinds of pods
 		s.namesakes[first]++
 		owner.Name = fmt.Sprint(name, "-", s.namesakes[first]+1)
 	}
-	if job, ok := w.Object.(*batchv1.CronJob); ok && isSuspended(job) {
+	if job, ok := d.Object.(*batchv1.CronJob); ok && isSuspended(job) {
 		s.suspended = append(s.suspended, s.names.called("workload", fullName(owner)))
 		return
 	}
-	if object, ok := w.Object.(metav1.Object); ok {
-		s.objects[owner] = object
+	if d.Argo != nil {
+		s.objects[owner] = d.Argo.Typed
+	} else if d.Object != nil {
+		s.objects[owner] = d.Object
 	}
-	if w.Argo != nil {
-		s.objects[owner] = w.Argo.Typed
-	}
-	added := s.addTemplate(owner, &d.Spec.Template, int(cluster.Replicas(d)))
+	added := s.addTemplate(owner, d.Template, int(d.Replicas))
 	added.batch = isBatch(owner.Kind) && s.plan.HasEvent() && !s.isSuspendedJob(owner)
 	switch {
 	case owner.Kind == daemonSetKind || owner.Kind == cronJobKind:
@@ -136,15 +134,15 @@ func (s *capture) declare(w manifest.Workload, namespace string) {
 	if !w.Autoscaled {
 		added.maximum = max(added.maximum, int(w.Most))
 	}
-	if d.Namespace == "" && d.GenerateName == "" && w.Object != nil { // a custom resource has one name for all its pods
-		added.writtenAs = kubeworkload.Owner{Kind: d.Kind, Name: name}
+	if d.Namespace == "" && d.GenerateName == "" && d.Object != nil && d.Argo == nil { // a custom resource has one name for all its pods
+		added.writtenAs = kubeworkload.Owner{Kind: string(d.Kind), Name: name}
 	}
 	if added.kind() == jobKind || owner.Kind == podKind { // any other hook stays once it is created
 		added.hook = hookOf(d.Annotations)
 	}
-	isScaled := w.Unscaled != nil || !w.Autoscaled && (w.Fewest != nil || int(w.Most) > int(cluster.Replicas(d)))
+	isScaled := w.Unscaled != nil || !w.Autoscaled && (w.Fewest != nil || int(w.Most) > int(d.Replicas))
 	if isScaled && owner.Kind != daemonSetKind && owner.Kind != cronJobKind {
-		fewest := cmp.Or(w.Unscaled, w.Fewest, new(cluster.Replicas(d)))
+		fewest := cmp.Or(w.Unscaled, w.Fewest, new(d.Replicas))
 		added.scaled = &podRange{fewest: int(*fewest), most: max(added.maximum, added.replicas)}
 	}
 }
@@ -197,12 +195,12 @@ func (s *capture) draftAssumed(name string) *draft.Scenario {
 	spec.Registries = s.draftRegistries()
 	spec.Egress = []draft.Egress{{Name: scenario.DefaultEgress, IPs: 1}}
 	s.assumeOneEgressIP()
-	pods := view.Sum(workloads, func(w *workload) int { return max(w.replicas, w.maximum) })
+	pods := lists.Sum(workloads, func(w *workload) int { return max(w.replicas, w.maximum) })
 	room := cmp.Or(pool.tightRoom, max(scenario.MaxPods, divideUp(2*pods, pool.size))) // twice, so that rollouts can surge
 	spec.NodePools = []draft.NodePool{{Name: pool.name, Nodes: pool.size, Zones: sets.List(pool.zones), PodsPerNode: room, DaemonSets: []string{}}}
 	s.assume(scenario.Assumption{
 		Code: "Nodes", Weight: scenario.Assumed,
-		Message: "The nodes are assumed to be alike, in " + view.Noun(len(pool.zones), "zone") + ", and to pull one image at a time. The services of the manifests already run there.",
+		Message: "The nodes are assumed to be alike, in " + prose.Plural(len(pool.zones), "zone") + ", and to pull one image at a time. The services of the manifests already run there.",
 		Action:  "Edit the scenario's `nodePools`, or " + readTheCluster,
 	})
 	if !s.namesTellRegistries() || s.assumes("ExemptImages") { // a user declares an exempt image in that list
@@ -213,7 +211,7 @@ func (s *capture) draftAssumed(name string) *draft.Scenario {
 	if len(s.Budgets)+len(s.Policies) > 0 || s.plan.Candidate != nil {
 		spec.Policies = s.draftPolicies()
 	}
-	return s.finish(name, spec, fmt.Sprintf("From manifests: %s with %s.", view.Noun(len(workloads), "workload"), view.Noun(len(s.images), "image")))
+	return s.finish(name, spec, fmt.Sprintf("From manifests: %s with %s.", prose.Plural(len(workloads), "workload"), prose.Plural(len(s.images), "image")))
 }
 
 // namesTellRegistries reports whether a scenario finds the registry of each image without a list of images.

@@ -12,8 +12,10 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/draft"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate/report"
 	"github.com/pullpace/pace/simulate/scenario"
@@ -33,13 +35,13 @@ func Within(c Cluster, pool cluster.Pool, boots []time.Duration) Cluster {
 	if pool.By == view.Karpenter {
 		c.Pool.Autoscaler = scenario.Karpenter
 	}
-	c.Nodes = view.Where(c.Nodes, func(n corev1.Node) bool { return pool.Has(&n) })
-	nodes := sets.New(view.Each(c.Nodes, func(n corev1.Node) string { return n.Name })...)
+	c.Nodes = lists.Filter(c.Nodes, func(n corev1.Node) bool { return pool.Has(&n) })
+	nodes := sets.New(lists.Map(c.Nodes, func(n corev1.Node) string { return n.Name })...)
 	next := inspect.ReadyNode(pool.Next)
-	c.Pods = view.Where(c.Pods, func(p corev1.Pod) bool {
+	c.Pods = lists.Filter(c.Pods, func(p corev1.Pod) bool {
 		return nodes.Has(p.Spec.NodeName) || p.Spec.NodeName == "" && inspect.FitsNode(&p.Spec, next)
 	})
-	c.CronJobs = view.Where(c.CronJobs, func(j batchv1.CronJob) bool { return inspect.FitsNode(&j.Spec.JobTemplate.Spec.Template.Spec, next) })
+	c.CronJobs = lists.Filter(c.CronJobs, func(j batchv1.CronJob) bool { return inspect.FitsNode(&j.Spec.JobTemplate.Spec.Template.Spec, next) })
 	return c
 }
 
@@ -98,7 +100,7 @@ func (s *capture) growNamedPool(from, to int) {
 	s.assume(scenario.Assumption{
 		Code: "Growth", Weight: scenario.Assumed, Action: "Edit the scenario's `timeline`, and `podsPerNode` and `autoscaler` in its `nodePools`.",
 		Message: fmt.Sprintf("The pool's Deployments and Rollouts grow in proportion, until %d nodes run %s each. A node boots in %s, and has no images.",
-			to, view.Noun(perNode, "pod"), took),
+			to, prose.Plural(perNode, "pod"), took),
 	})
 	s.assumeLimitedGrowth(limited)
 }

@@ -4,11 +4,9 @@ import (
 	"cmp"
 	"slices"
 
-	"k8s.io/apimachinery/pkg/util/sets"
-
 	kubeworkload "github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/plugin/internal/manifest"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/simulate/report"
 	"github.com/pullpace/pace/simulate/scenario"
 )
@@ -142,7 +140,7 @@ func remarkWordings() []omissionWording {
 
 // assumeOmissions names what the files have and their workloads lack.
 func (s *capture) assumeOmissions(files manifest.Result) {
-	open := view.Where(files.Omissions, func(o manifest.Omission) bool { return !o.Accepted })
+	open := lists.Filter(files.Omissions, func(o manifest.Omission) bool { return !o.Accepted })
 	for _, wording := range omissionWordings() {
 		s.assumeOfPrivate(wording.noun, wording.assumption(scenario.NotCounted, open))
 	}
@@ -153,7 +151,7 @@ func (s *capture) assumeOmissions(files manifest.Result) {
 		}
 	}
 	s.assumeOfPrivate("omission", scenario.Assumption{
-		Code: report.AcceptedOmissions, Weight: scenario.LeftOut, Objects: distinct(accepted),
+		Code: report.AcceptedOmissions, Weight: scenario.LeftOut, Objects: lists.Distinct(accepted),
 		Message: "The verdict leaves out %s that you accepted.",
 	})
 	for _, wording := range remarkWordings() {
@@ -176,19 +174,9 @@ func (w omissionWording) assumption(weight scenario.Weight, omissions []manifest
 		a.Action += " The command is for one of them."
 	}
 	if w.cause != manifest.Redefined { // each of those is a workload of its own
-		a.Objects = distinct(a.Objects)
+		a.Objects = lists.Distinct(a.Objects)
 	}
 	return a
-}
-
-// distinct removes repeated texts, and keeps the order.
-func distinct(texts []string) []string {
-	seen := sets.New[string]()
-	return slices.DeleteFunc(texts, func(text string) bool {
-		isRepeated := seen.Has(text)
-		seen.Insert(text)
-		return isRepeated
-	})
 }
 
 // isIncomplete reports whether the files have something that is neither counted nor accepted.
@@ -200,7 +188,7 @@ func isIncomplete(files manifest.Result) bool {
 func (s *capture) assumeOperators(files manifest.Result) {
 	var counted []string
 	for _, w := range files.Workloads {
-		startsAllPods := w.Deployment.Kind == jobKind && s.plan.HasEvent()
+		startsAllPods := w.Description.Kind == jobKind && s.plan.HasEvent()
 		if w.CountedBy() != "" && !w.Autoscaled && !startsAllPods {
 			counted = append(counted, w.CountedBy())
 		}

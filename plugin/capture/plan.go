@@ -15,7 +15,7 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/plugin/internal/draft"
 	"github.com/pullpace/pace/plugin/internal/guess"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
@@ -70,7 +70,7 @@ func (s *capture) adopt(plan Plan) error {
 
 // normal returns the plan with each host once, and as images name it.
 func (p Plan) normal() Plan {
-	normal := func(hosts []string) []string { return sets.List(sets.New(view.Each(hosts, inspect.Host)...)) }
+	normal := func(hosts []string) []string { return sets.List(sets.New(lists.Map(hosts, inspect.Host)...)) }
 	p.Outages = normal(p.Outages)
 	p.Mirrors = normal(p.Mirrors)
 	return p
@@ -143,7 +143,7 @@ func (s *capture) addPlan(spec *draft.Spec) {
 			}
 		}
 		spec.Mirrors = []draft.Mirror{{
-			Name: "mirror", For: view.Each(s.plan.Mirrors, s.names.registry), RTT: &draft.Constant{Constant: roundTrip}, SingleFlight: true, Warm: sets.List(warm),
+			Name: "mirror", For: lists.Map(s.plan.Mirrors, s.names.registry), RTT: &draft.Constant{Constant: roundTrip}, SingleFlight: true, Warm: sets.List(warm),
 		}}
 		s.assume(scenario.Assumption{
 			Code: "Mirror", Weight: scenario.Assumed,

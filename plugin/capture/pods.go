@@ -13,15 +13,15 @@ import (
 
 	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/plugin/internal/draft"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
 // addContainers lists the containers of a pod that pull an image. A pod with one container gets the short form.
 func (s *capture) addContainers(d *draft.Workload, p *corev1.Pod) {
 	users := inspect.ImageUsers(&p.Spec)
-	inits := view.Where(users[:len(p.Spec.InitContainers)], isPulled)
-	others := view.Where(users[len(p.Spec.InitContainers):], isPulled)
+	inits := lists.Filter(users[:len(p.Spec.InitContainers)], isPulled)
+	others := lists.Filter(users[len(p.Spec.InitContainers):], isPulled)
 	if len(others) == 0 { // a scenario needs a container, and the pulls are the same
 		inits, others = nil, inits
 	}

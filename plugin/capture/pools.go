@@ -18,7 +18,7 @@ import (
 	kubeworkload "github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/draft"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
@@ -214,7 +214,7 @@ func UsableNodes(c Cluster) int { return len(newCapture(c, Plain()).nodes) }
 
 // Samples returns one node of each pool. The kubelets of a pool have the same configuration.
 func Samples(c Cluster) []string {
-	return view.Each(newCapture(c, Plain()).pools, func(p *pool) string { return p.nodes[0].Name })
+	return lists.Map(newCapture(c, Plain()).pools, func(p *pool) string { return p.nodes[0].Name })
 }
 
 // draft returns the settings that a scenario accepts.

@@ -14,7 +14,7 @@ import (
 	"github.com/pullpace/pace/internal/registries"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/plugin/internal/draft"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
@@ -250,7 +250,7 @@ func (s *capture) pullSecretsAreFor(host string) bool {
 	fromHost := func(p inspect.Pull) bool { return p.Host == host }
 	some := false
 	for _, w := range s.workloads {
-		switch hostPulls := len(view.Where(w.pulls, fromHost)); {
+		switch hostPulls := len(lists.Filter(w.pulls, fromHost)); {
 		case hostPulls == 0:
 		case hostPulls < len(w.pulls) || !s.mayLogIn(w, host):
 			return false

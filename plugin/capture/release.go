@@ -13,7 +13,7 @@ import (
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/plugin/internal/draft"
 	"github.com/pullpace/pace/plugin/internal/guess"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
@@ -41,7 +41,7 @@ func (s *capture) releaseOf(w *workload) *draft.SetImage {
 		release.AllContainers = true
 		return release
 	}
-	containers := view.Where(w.sample.Spec.Containers, isPulled)
+	containers := lists.Filter(w.sample.Spec.Containers, isPulled)
 	if len(containers) == 0 {
 		return release
 	}
@@ -75,7 +75,7 @@ func mainContainers(w *workload, containers []corev1.Container) []corev1.Contain
 			return endsName(c.Name) || endsName(program(c)) || c.Name == "main" || c.Name == "app"
 		},
 	} {
-		if found := view.Where(containers, isMain); len(found) > 0 {
+		if found := lists.Filter(containers, isMain); len(found) > 0 {
 			return found
 		}
 	}

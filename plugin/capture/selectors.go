@@ -9,7 +9,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/pullpace/pace/plugin/internal/guess"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
@@ -24,7 +24,7 @@ func (f nodeFacts) rulesOut(r corev1.NodeSelectorRequirement) bool {
 	switch r.Key {
 	case corev1.LabelOSStable, "beta.kubernetes.io/os":
 		return r.Operator == corev1.NodeSelectorOpIn && !slices.ContainsFunc(f.systems, listed) ||
-			r.Operator == corev1.NodeSelectorOpNotIn && len(view.Where(f.systems, listed)) == len(f.systems)
+			r.Operator == corev1.NodeSelectorOpNotIn && len(lists.Filter(f.systems, listed)) == len(f.systems)
 	case "node-role.kubernetes.io/control-plane", "node-role.kubernetes.io/master", "node-role.kubernetes.io/controlplane", "node-role.kubernetes.io/etcd":
 		return r.Operator == corev1.NodeSelectorOpIn || r.Operator == corev1.NodeSelectorOpExists
 	}
@@ -121,7 +121,7 @@ func (s *capture) dropDaemonSetsOfOtherNodes() {
 		return w.owner.Kind == daemonSetKind && (nodes.exclude(&w.sample.Spec) || isPinned(&w.sample.Spec))
 	}
 	// If nothing else runs, the question is about the nodes of these DaemonSets.
-	hasOthers := len(view.Where(all, isElsewhere)) < len(all)
+	hasOthers := len(lists.Filter(all, isElsewhere)) < len(all)
 	var elsewhere []string
 	for _, w := range all {
 		usual := guess.High

@@ -9,7 +9,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	kubeworkload "github.com/pullpace/pace/internal/kube/workload"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/pacer/text/prose"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
@@ -94,16 +95,16 @@ func (s *capture) assumeSettings() {
 		paths := map[topic][]string{}
 		for _, found := range s.settingsOf(w, uses) {
 			paths[found.topic] = append(paths[found.topic], found.path)
-			fields[found.topic] = view.AppendNew(fields[found.topic], found.name())
+			fields[found.topic] = lists.AppendNew(fields[found.topic], found.name())
 		}
 		for t, all := range paths {
-			objects[t] = append(objects[t], w.name+": "+view.Enumerate(all, "and"))
+			objects[t] = append(objects[t], w.name+": "+prose.Enumerate(all, "and"))
 		}
 	}
 	for _, t := range topicWordings() {
 		s.assumeOf("workload", scenario.Assumption{
 			Code: t.code, Weight: scenario.LeftOut, Objects: objects[t.topic], Action: t.action,
-			Message: "The scenario leaves out " + view.Enumerate(fields[t.topic], "and") + " of %s" + t.consequence + ".",
+			Message: "The scenario leaves out " + prose.Enumerate(fields[t.topic], "and") + " of %s" + t.consequence + ".",
 		})
 	}
 }

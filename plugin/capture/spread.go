@@ -7,7 +7,7 @@ import (
 
 	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/plugin/internal/draft"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
@@ -20,17 +20,17 @@ func (s *capture) spreadOf(w *workload) (constraints []draft.SpreadConstraint, t
 	for _, r := range inspect.SpreadRules(w.sample) {
 		switch {
 		case !r.OwnPods:
-			leftOut = view.AppendNew(leftOut, "a spread rule about other pods")
+			leftOut = lists.AppendNew(leftOut, "a spread rule about other pods")
 		case r.TopologyKey != corev1.LabelHostname && r.TopologyKey != corev1.LabelTopologyZone:
-			leftOut = view.AppendNew(leftOut, "a spread rule with a topology key other than hostname and zone")
+			leftOut = lists.AppendNew(leftOut, "a spread rule with a topology key other than hostname and zone")
 		case r.TopologyKey == corev1.LabelTopologyZone && r.Required && zoneless:
-			leftOut = view.AppendNew(leftOut, "a spread rule over zones, because some nodes have no zone")
+			leftOut = lists.AppendNew(leftOut, "a spread rule over zones, because some nodes have no zone")
 		case r.MaxSkew > 0 && r.Required:
-			constraints = view.AppendNew(constraints, draft.SpreadConstraint{TopologyKey: r.TopologyKey, MaxSkew: r.MaxSkew})
+			constraints = lists.AppendNew(constraints, draft.SpreadConstraint{TopologyKey: r.TopologyKey, MaxSkew: r.MaxSkew})
 		case r.MaxSkew > 0:
-			constraints = view.AppendNew(constraints, draft.SpreadConstraint{TopologyKey: r.TopologyKey, MaxSkew: r.MaxSkew, WhenUnsatisfiable: scenario.ScheduleAnyway})
+			constraints = lists.AppendNew(constraints, draft.SpreadConstraint{TopologyKey: r.TopologyKey, MaxSkew: r.MaxSkew, WhenUnsatisfiable: scenario.ScheduleAnyway})
 		default:
-			terms = view.AppendNew(terms, draft.AntiAffinityTerm{TopologyKey: r.TopologyKey, Preferred: !r.Required})
+			terms = lists.AppendNew(terms, draft.AntiAffinityTerm{TopologyKey: r.TopologyKey, Preferred: !r.Required})
 		}
 	}
 	return constraints, terms, leftOut

@@ -12,7 +12,7 @@ import (
 	"github.com/pullpace/pace/internal/kube/inspect"
 	kubeworkload "github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/plugin/cluster"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
@@ -73,7 +73,7 @@ func (s *capture) assumeUnusableNodes() {
 		weight = scenario.NotCounted
 	}
 	s.assumeOfPrivate("tainted or cordoned node", scenario.Assumption{
-		Code: "TaintedNodes", Weight: weight, Objects: view.Each(s.unusableNodes, func(n *corev1.Node) string { return n.Name }),
+		Code: "TaintedNodes", Weight: weight, Objects: lists.Map(s.unusableNodes, func(n *corev1.Node) string { return n.Name }),
 		Message: "The scenario leaves out %s, and the pods there.",
 		Action:  "Add such nodes to the scenario's `nodePools`, and their pods to `workloads`.",
 	})

@@ -18,7 +18,7 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/plugin/internal/draft"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
@@ -137,7 +137,7 @@ func (s *capture) addPod(owner kubeworkload.Owner, p *corev1.Pod, pool *pool) {
 }
 
 func (s *capture) imageNames(p *corev1.Pod) []string {
-	return view.Each(inspect.Pulls(&p.Spec), func(pull inspect.Pull) string { return s.images[pull.Image].name })
+	return lists.Map(inspect.Pulls(&p.Spec), func(pull inspect.Pull) string { return s.images[pull.Image].name })
 }
 
 // draftWorkloads returns all workloads, and names the rules of theirs that a scenario cannot express.

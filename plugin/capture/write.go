@@ -9,8 +9,9 @@ import (
 
 	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/plugin/internal/draft"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/simulate/report"
 	"github.com/pullpace/pace/simulate/scenario"
 )
@@ -40,7 +41,7 @@ func (s *capture) draftOfCluster(name string) *draft.Scenario {
 		spec.Goals = []draft.Goal{{Policy: "pace", Metric: "throttled", Op: "==", Value: 0}}
 	}
 	return s.finish(name, spec, fmt.Sprintf("A cluster as it was at %s: %s in %s, %s, %s.", s.Now.UTC().Format("2006-01-02T15:04Z"),
-		view.Noun(len(s.nodes), "node"), view.Noun(len(s.pools), "pool"), view.Noun(len(s.workloads), "workload"), view.Noun(len(s.images), "image")))
+		prose.Plural(len(s.nodes), "node"), prose.Plural(len(s.pools), "pool"), prose.Plural(len(s.workloads), "workload"), prose.Plural(len(s.images), "image")))
 }
 
 // finish adds the assumptions to the rest of a spec. Drafting that rest has collected most of them.
@@ -154,7 +155,7 @@ func (s *capture) policy(original v1alpha1.PacePolicySpec) v1alpha1.PacePolicySp
 func (s *capture) budget(original v1alpha1.PullBudgetSpec) v1alpha1.PullBudgetSpec {
 	host := func(h string) string { return s.names.host(inspect.Host(h)) }
 	spec := *original.DeepCopy()
-	spec.Registry, spec.Mirrors, spec.UpstreamOf = host(spec.Registry), view.Each(spec.Mirrors, host), view.Each(spec.UpstreamOf, host)
+	spec.Registry, spec.Mirrors, spec.UpstreamOf = host(spec.Registry), lists.Map(spec.Mirrors, host), lists.Map(spec.UpstreamOf, host)
 	slices.Sort(spec.Mirrors)
 	slices.Sort(spec.UpstreamOf)
 	spec.Match, spec.Egress = nil, nil

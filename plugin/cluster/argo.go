@@ -4,24 +4,24 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
 
 	rollouts "github.com/argoproj/argo-rollouts/pkg/apis/rollouts/v1alpha1"
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/util/intstr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/internal/kube/workload"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/plugin/lists"
 )
+
+// GateStep is how Argo Rollouts calls a step that asks Pace, with the template that comes with Pace.
+const GateStep = "analysis pull-budget"
 
 // Argo is an Argo Rollout and its state.
 type Argo struct {
@@ -46,7 +46,7 @@ func templateNames(a *rollouts.RolloutAnalysis) []string {
 	if a == nil {
 		return nil
 	}
-	return view.Each(a.Templates, func(t rollouts.AnalysisTemplateRef) string { return t.TemplateName })
+	return lists.Map(a.Templates, func(t rollouts.AnalysisTemplateRef) string { return t.TemplateName })
 }
 
 func stepText(s rollouts.CanaryStep) string {
@@ -99,7 +99,7 @@ func ReadArgo(u *unstructured.Unstructured) (*Argo, error) {
 	if a.Observed() {
 		a.Phase, a.Message = string(a.Typed.Status.Phase), a.Typed.Status.Message
 	}
-	a.Paused = view.Each(a.Typed.Status.PauseConditions, func(p rollouts.PauseCondition) string { return string(p.Reason) })
+	a.Paused = lists.Map(a.Typed.Status.PauseConditions, func(p rollouts.PauseCondition) string { return string(p.Reason) })
 	if canary := a.Typed.Spec.Strategy.Canary; canary != nil {
 		for _, s := range canary.Steps {
 			a.Steps = append(a.Steps, stepText(s))
@@ -133,37 +133,13 @@ func (a *Argo) IsComplete() bool {
 	return a.Phase == string(rollouts.RolloutPhaseHealthy) && a.Hash == a.Stable && seen >= a.sourceGeneration
 }
 
-func (a *Argo) observed() int64 {
+// ObservedGeneration returns the generation that Argo has seen.
+func (a *Argo) ObservedGeneration() int64 {
 	n, _ := strconv.ParseInt(a.Typed.Status.ObservedGeneration, 10, 64) // 0 if Argo has written no number yet
 	return n
 }
 
 func (a *Argo) Selector() *metav1.LabelSelector { return a.Typed.Spec.Selector }
-
-// AsDeployment returns the Rollout as a Deployment, so that one code prices and watches both. Its kind stays Rollout.
-func (a *Argo) AsDeployment() *appsv1.Deployment {
-	none, status := intstr.FromInt32(0), a.Typed.Status
-	return &appsv1.Deployment{
-		TypeMeta: metav1.TypeMeta{Kind: string(Rollout)},
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: a.Namespace, Name: a.Name, UID: a.UID, Generation: a.Object.GetGeneration(), ResourceVersion: a.Object.GetResourceVersion(),
-			Labels: maps.Clone(a.Object.GetLabels()), Annotations: maps.Clone(a.Object.GetAnnotations()), ManagedFields: a.Object.GetManagedFields(),
-		},
-		Spec: appsv1.DeploymentSpec{
-			Replicas: new(int32(a.Replicas)), Selector: a.Selector(), Template: *a.Template.DeepCopy(),
-			Strategy: appsv1.DeploymentStrategy{Type: appsv1.RollingUpdateDeploymentStrategyType, RollingUpdate: &appsv1.RollingUpdateDeployment{MaxUnavailable: &none}},
-		},
-		Status: appsv1.DeploymentStatus{
-			ObservedGeneration: a.observed(), Replicas: status.Replicas, UpdatedReplicas: status.UpdatedReplicas,
-			ReadyReplicas: status.ReadyReplicas, AvailableReplicas: status.AvailableReplicas,
-		},
-	}
-}
-
-// WorkloadOf names a Deployment, or the Rollout behind a result of AsDeployment.
-func WorkloadOf(d *appsv1.Deployment) Target {
-	return Target{Kind: cmp.Or(Kind(d.Kind), Deployment), Name: d.Name}
-}
 
 // SetTemplate returns the Rollout with another pod template. It returns false if a Deployment has the template.
 func (a *Argo) SetTemplate(template *corev1.PodTemplateSpec) (*unstructured.Unstructured, bool) {

@@ -17,6 +17,7 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/quota"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -110,7 +111,7 @@ func budgetRows(b *v1alpha1.PullBudget) []view.Budget {
 				Host: c.Host, Manifests: c.Manifests, Mean: c.Mean, Samples: c.Samples, Most: c.Most, Certain: quota.Certain(int(c.Batches), int(c.Samples)), Shared: c.Shared,
 			})
 		}
-		row.Spent = view.Each(a.Spent, func(s v1alpha1.SpentBucket) view.Spent { return view.Spent{End: s.End.Time, Units: s.Units} })
+		row.Spent = lists.Map(a.Spent, func(s v1alpha1.SpentBucket) view.Spent { return view.Spent{End: s.End.Time, Units: s.Units} })
 		row.Window, row.Day = usagesOf(&a)
 		row.WouldSave = savings(row)
 	}
@@ -203,7 +204,7 @@ func RefillEvery(budgets []v1alpha1.PullBudget) time.Duration {
 
 // LeastFree returns what the scarcest account has free for a rollout. It returns 0 if nothing is known.
 func LeastFree(budgets []v1alpha1.PullBudget) int64 {
-	all := view.Cost{Accounts: view.Each(rows(budgets), Account)}
+	all := view.Cost{Accounts: lists.Map(rows(budgets), Account)}
 	return max(ptr.Deref(all.Least(), 0), 0)
 }
 
@@ -223,14 +224,14 @@ func usagesOf(a *v1alpha1.AccountStatus) (window, day *view.Usage) {
 		window.UnderWay = a.Open
 	}
 	if a.Day != nil {
-		day = usage(a, view.Each(a.Day.UsedBy, func(u v1alpha1.DayUse) v1alpha1.UseStatus {
+		day = usage(a, lists.Map(a.Day.UsedBy, func(u v1alpha1.DayUse) v1alpha1.UseStatus {
 			return v1alpha1.UseStatus{Workload: u.Workload, Units: sum(u.Hours), Again: sum(u.Again)}
 		}), sum(a.Day.Others))
 	}
 	return window, day
 }
 
-func sum(hours []int64) int64 { return view.Sum(hours, func(units int64) int64 { return units }) }
+func sum(hours []int64) int64 { return lists.Sum(hours, func(units int64) int64 { return units }) }
 
 // usage adds up uses by namespace. An entry without a workload stands for all workloads that are not listed.
 func usage(a *v1alpha1.AccountStatus, uses []v1alpha1.UseStatus, others int64) *view.Usage {

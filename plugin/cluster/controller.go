@@ -41,7 +41,7 @@ func ControllerOf(ctx context.Context, c client.Reader) (known view.Controller, 
 	known.Installed, known.Version = lease.Name != "" || d != nil, lease.Annotations[v1alpha1.AnnotationVersion]
 	known.Heartbeat = ptr.Deref(lease.Spec.RenewTime, metav1.MicroTime{}).Time
 	if d != nil {
-		known.Ready, known.Wanted = d.Status.ReadyReplicas, Replicas(d)
+		known.Ready, known.Wanted = d.Status.ReadyReplicas, Describe(d).Replicas
 		if containers := d.Spec.Template.Spec.Containers; len(containers) > 0 {
 			known.Image = containers[0].Image
 		}
@@ -54,7 +54,7 @@ func FailsafeOf(ctx context.Context, c client.Reader) (known view.Failsafe, err 
 	lease, d, err := readPart(ctx, c, v1alpha1.FailsafeHeartbeat, FailsafeName)
 	known.Seen = ptr.Deref(lease.Spec.RenewTime, metav1.MicroTime{}).Time
 	if d != nil {
-		known.Replicas = view.Replicas{Ready: d.Status.ReadyReplicas, Wanted: Replicas(d)}
+		known.Replicas = view.Replicas{Ready: d.Status.ReadyReplicas, Wanted: Describe(d).Replicas}
 	}
 	return known, err
 }

@@ -60,3 +60,12 @@ func CoverageOf(ctx context.Context, c client.Reader, object client.Object) (*pu
 	w, _ := rules.Installed(InstallationOf(ctx, c)).Coverage(object, &namespace)
 	return &w, nil
 }
+
+// PullFirstOf returns when Pace holds the deletions of a workload. It is empty if Pace holds none, or if the user may not see that.
+func PullFirstOf(ctx context.Context, c client.Reader, object client.Object) v1alpha1.PullFirstWhen {
+	w, _ := CoverageOf(ctx, c, object) // nil with an error
+	if w == nil || w.When() == v1alpha1.PullFirstNever || w.Policy.Mode != v1alpha1.Enforce {
+		return ""
+	}
+	return w.When()
+}

@@ -18,6 +18,7 @@ import (
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -111,7 +112,7 @@ func ShadowDeletions(ctx context.Context, c client.Reader, namespaces []string, 
 // UnprotectedRollouts is [ShadowDeletions] for the deletions that passed, because their holds could not begin.
 func UnprotectedRollouts(ctx context.Context, c client.Reader, namespaces []string, since time.Time) ([]view.UnprotectedRollout, error) {
 	found, err := newestByWorkload(ctx, c, namespaces, v1alpha1.EventUnprotected, since)
-	return view.Each(found, func(d view.ShadowDeletion) view.UnprotectedRollout { return view.UnprotectedRollout(d) }), err
+	return lists.Map(found, func(d view.ShadowDeletion) view.UnprotectedRollout { return view.UnprotectedRollout(d) }), err
 }
 
 func newestByWorkload(ctx context.Context, c client.Reader, namespaces []string, reason string, since time.Time) ([]view.ShadowDeletion, error) {

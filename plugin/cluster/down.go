@@ -22,6 +22,7 @@ import (
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -123,10 +124,10 @@ func (s DownSearch) startsSlowly(pod *corev1.Pod) bool {
 // readWorkloads returns those of the workloads that exist.
 func (s DownSearch) readWorkloads(ctx context.Context, keys []workloadKey) (map[workloadKey]client.Object, error) {
 	found := map[workloadKey]client.Object{}
-	lists := map[Kind]client.ObjectList{Deployment: &appsv1.DeploymentList{}, StatefulSet: &appsv1.StatefulSetList{}, DaemonSet: &appsv1.DaemonSetList{}, Rollout: workload.NewRollouts()}
-	for kind, list := range lists {
+	emptyLists := map[Kind]client.ObjectList{Deployment: &appsv1.DeploymentList{}, StatefulSet: &appsv1.StatefulSetList{}, DaemonSet: &appsv1.DaemonSetList{}, Rollout: workload.NewRollouts()}
+	for kind, list := range emptyLists {
 		wanted := map[workloadKey]bool{}
-		for _, key := range view.Where(keys, func(key workloadKey) bool { return key.target.Kind == kind }) {
+		for _, key := range lists.Filter(keys, func(key workloadKey) bool { return key.target.Kind == kind }) {
 			wanted[key] = true
 		}
 		add := func(obj client.Object) {
@@ -188,7 +189,7 @@ func (s DownSearch) runningPulls(ctx context.Context, workloads map[workloadKey]
 	var namespaces []string
 	for key := range workloads {
 		if slices.ContainsFunc(waiting[key], s.startsSlowly) {
-			namespaces = view.AppendNew(namespaces, key.namespace)
+			namespaces = lists.AppendNew(namespaces, key.namespace)
 		}
 	}
 	if len(namespaces) == 0 {

@@ -13,7 +13,9 @@ import (
 	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/pacer/wording"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -56,12 +58,12 @@ func awaitedPulls(obj client.Object) string {
 	}
 	var registries []string
 	for _, pull := range inspect.Pulls(spec) {
-		registries = view.AppendNew(registries, wording.Registry(pull.Host))
+		registries = lists.AppendNew(registries, wording.Registry(pull.Host))
 	}
 	if len(registries) == 0 {
 		return "waiting for Pace to admit its image pulls"
 	}
-	return "waiting for Pace to admit its image pulls from " + view.Few(registries, 3)
+	return "waiting for Pace to admit its image pulls from " + prose.Few(registries, 3)
 }
 
 // holdReason reads why an object is held from its annotation, which has the form "Reason: message".
@@ -95,7 +97,7 @@ func HeldNode(n *corev1.Node) (view.HeldNode, bool) {
 
 func HeldNodes(ctx context.Context, c client.Reader) ([]view.HeldNode, error) {
 	nodes, err := List(ctx, c, "nodes", &corev1.NodeList{}, gate.NodeHeld)
-	return view.Each(nodes, func(n corev1.Node) view.HeldNode {
+	return lists.Map(nodes, func(n corev1.Node) view.HeldNode {
 		h, _ := HeldNode(&n)
 		return h
 	}), err

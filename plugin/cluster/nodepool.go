@@ -22,6 +22,8 @@ import (
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/pacer/text/prose"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -87,11 +89,11 @@ func PoolOf(ctx context.Context, c client.Reader, name, label string) (Pool, err
 }
 
 func withLabel(nodes []corev1.Node, key, value string) []corev1.Node {
-	return view.Where(nodes, func(n corev1.Node) bool { return n.Labels[key] == value })
+	return lists.Filter(nodes, func(n corev1.Node) bool { return n.Labels[key] == value })
 }
 
 func unknownPool(name string, keys []string, nodes []corev1.Node, declared []KarpenterPool) error {
-	there := sets.New(view.Each(declared, func(p KarpenterPool) string { return p.Name })...)
+	there := sets.New(lists.Map(declared, func(p KarpenterPool) string { return p.Name })...)
 	for i := range nodes {
 		for _, key := range keys {
 			there.Insert(nodes[i].Labels[key])
@@ -102,7 +104,7 @@ func unknownPool(name string, keys []string, nodes []corev1.Node, declared []Kar
 			strings.Join(keys, ", "), name)
 	}
 	return fmt.Errorf("there is no node pool %q; the pools are %s. A node group without nodes cannot be found, so use a similar one, or name another label with --pool-label",
-		name, view.Few(sets.List(there), 10))
+		name, prose.Few(sets.List(there), 10))
 }
 
 // KarpenterPool is what a NodePool of Karpenter says.

@@ -12,6 +12,8 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/pullpace/pace/internal/marks"
 	"github.com/pullpace/pace/internal/refusal"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
@@ -32,7 +34,7 @@ func ClearOrder(obj client.Object, key string) bool {
 }
 
 // PausedBy says why an object is paused and who paused it. It is empty if nobody did.
-func PausedBy(obj client.Object) string {
+func PausedBy(obj metav1.Object) string {
 	text, ok := obj.GetAnnotations()[v1alpha1.AnnotationPaused]
 	if !ok {
 		return ""

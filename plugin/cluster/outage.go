@@ -15,13 +15,14 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
 // Blocked lists the workloads that cannot start while registries are down, those with most waiting pods first; namespace ""
 // is all. It reads pods only during an outage, because a large cluster has tens of thousands.
 func Blocked(ctx context.Context, c client.Reader, namespace string, budgets []v1alpha1.PullBudget) ([]view.Blocked, error) {
-	down := view.Where(budgets, func(b v1alpha1.PullBudget) bool {
+	down := lists.Filter(budgets, func(b v1alpha1.PullBudget) bool {
 		return slices.ContainsFunc(b.Status.Accounts, func(a v1alpha1.AccountStatus) bool { return a.OpenFor().OfRoute() })
 	})
 	if len(down) == 0 {

@@ -48,18 +48,19 @@ func ReadPauses(ctx context.Context, c client.Reader, pods []corev1.Pod) (pauses
 // RollbackFrom returns the command that leaves the revision of a failing pod for the one that runs. It returns nothing if none does,
 // or if only a commit can do that.
 func RollbackFrom(ctx context.Context, c client.Reader, failing *corev1.Pod) string {
-	switch owner := workload.OwnerOf(failing); Kind(owner.Kind) {
-	case Rollout:
+	owner := workload.OwnerOf(failing)
+	switch kind := Kind(owner.Kind); {
+	case kind == Rollout:
 		if a, err := ArgoOf(ctx, c, owner.Namespace, owner.Name); err == nil && !a.Settled() {
 			return AbortCommand(owner)
 		}
-	case Deployment:
+	case kind == Deployment:
 		if revision := runningRevision(ctx, c, owner, failing); revision > 0 {
 			return rollbackWith(ctx, c, failing, revision)
 		}
-	case StatefulSet, DaemonSet:
-		set, err := Empty(Target{Kind(owner.Kind), owner.Name})
-		if err != nil || c.Get(ctx, client.ObjectKey{Namespace: owner.Namespace, Name: owner.Name}, set) != nil {
+	case kind.IsSet():
+		set, err := GetObject(ctx, c, owner.Namespace, Target{kind, owner.Name})
+		if err != nil {
 			return ""
 		}
 		if counts := workload.CountsOf(set); counts.Updated < counts.Wanted && counts.Ready > 0 {
@@ -80,7 +81,7 @@ func runningRevision(ctx context.Context, c client.Reader, owner workload.Owner,
 	if err != nil {
 		return 0
 	}
-	sets, _ := ReplicaSets(ctx, c, d) // without them, no revision is known
+	sets, _ := ReplicaSets(ctx, c, Describe(d)) // without them, no revision is known
 	own := revisionOfPod(ctx, c, pod)
 	sets = slices.DeleteFunc(sets, func(set appsv1.ReplicaSet) bool { return Revision(&set) >= own })
 	if len(sets) == 0 {

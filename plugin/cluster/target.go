@@ -51,6 +51,27 @@ func (k Kind) known() workload.Kind {
 	return workload.Kind{Name: string(k), Short: strings.ToLower(string(k))}
 }
 
+// IsSet reports whether such a workload owns its pods, and deletes each before it starts the next one.
+func (k Kind) IsSet() bool { return workload.Is[workload.Set](string(k)) }
+
+// RollingKinds returns the kinds that replace their pods when their template changes, those with a pod on each node after the other sets.
+func RollingKinds() []Kind {
+	var sets, perNode []Kind
+	for _, k := range workload.Kinds() {
+		switch kind := Kind(k.Name); {
+		case !kind.IsSet():
+		case k.EachNode:
+			perNode = append(perNode, kind)
+		default:
+			sets = append(sets, kind)
+		}
+	}
+	return slices.Concat([]Kind{Deployment}, sets, perNode, []Kind{Rollout})
+}
+
+// RunsOnEachNode reports whether such a workload has one pod on each node.
+func (k Kind) RunsOnEachNode() bool { return workload.KindOf(string(k)).EachNode }
+
 // Metadata returns an empty object that reads only the metadata. It works for the kinds of Kubernetes itself.
 func (k Kind) Metadata() *metav1.PartialObjectMetadata {
 	obj := &metav1.PartialObjectMetadata{}
@@ -94,6 +115,15 @@ func Empty(t Target) (client.Object, error) {
 	return nil, fmt.Errorf("%s: this command does not support a %s", t, t.Kind)
 }
 
+// GetObject returns an object that a person named.
+func GetObject(ctx context.Context, c client.Reader, namespace string, t Target) (client.Object, error) {
+	obj, err := Empty(t)
+	if err != nil {
+		return nil, err
+	}
+	return obj, Find(ctx, c, namespace, t, obj)
+}
+
 // Find reads an object that a person named. The error says what to do if it does not exist.
 func Find(ctx context.Context, c client.Reader, namespace string, t Target, into client.Object) error {
 	where := fmt.Sprintf("in namespace %q: check the name, or choose another with -n", namespace)
@@ -113,15 +143,15 @@ func Find(ctx context.Context, c client.Reader, namespace string, t Target, into
 // Paced returns an error for kinds whose rollouts Pace cannot pace.
 func (t Target) Paced() error {
 	why := fmt.Sprintf("a %s has no rollout", t.Kind)
-	switch t.Kind {
-	case Deployment, Rollout:
+	switch {
+	case t.Kind == Deployment, t.Kind == Rollout:
 		return nil
-	case StatefulSet, DaemonSet:
+	case t.Kind.IsSet():
 		why = fmt.Sprintf("a %s deletes each pod before it starts the next, so Pace pulls first if pullFirst is on, and `%s` does in any case", t.Kind, shell.Command("kubectl pace rollout %s --image ... -n NAMESPACE", t))
 		return fmt.Errorf("%s: this command takes deploy/NAME or rollout/NAME; %s", t, why)
-	case Job, CronJob:
+	case t.Kind == Job, t.Kind == CronJob:
 		why = fmt.Sprintf("a %s has no rollout, and its pods are paced automatically if its namespace is opted in", t.Kind)
-	case NodePool:
+	case t.Kind == NodePool:
 		why = "use `cost` or `check scaleup` for a node pool"
 	}
 	return fmt.Errorf("%s: %s; Deployments and Argo Rollouts are paced (deploy/NAME, rollout/NAME)", t, why)

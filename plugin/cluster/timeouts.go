@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	appsv1 "k8s.io/api/apps/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -63,15 +62,15 @@ type Canary struct {
 
 // CanaryOf returns the Canary that has a Deployment as its target or its primary. It returns false if there is none, or if Canaries
 // cannot be listed.
-func CanaryOf(ctx context.Context, c client.Reader, d *appsv1.Deployment) (Canary, bool) {
+func CanaryOf(ctx context.Context, c client.Reader, w *Workload) (Canary, bool) {
 	var canaries unstructured.UnstructuredList
 	canaries.SetGroupVersionKind(schema.GroupVersionKind{Group: "flagger.app", Version: "v1beta1", Kind: "CanaryList"})
-	if err := c.List(ctx, &canaries, client.InNamespace(d.Namespace)); err != nil {
+	if err := c.List(ctx, &canaries, client.InNamespace(w.Namespace)); err != nil {
 		return Canary{}, false
 	}
 	for _, canary := range canaries.Items {
 		target := textAt(&canary, "spec.targetRef.name")
-		if textAt(&canary, "spec.targetRef.kind") == "Deployment" && (d.Name == target || d.Name == target+"-primary") {
+		if textAt(&canary, "spec.targetRef.kind") == "Deployment" && (w.Name == target || w.Name == target+"-primary") {
 			seconds, _, _ := unstructured.NestedInt64(canary.Object, "spec", "progressDeadlineSeconds")
 			return Canary{Name: canary.GetName(), Deadline: cmp.Or(time.Duration(seconds)*time.Second, canaryDeadline)}, true
 		}

@@ -11,8 +11,6 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/internal/kube/inspect"
@@ -32,24 +30,22 @@ func Ready(p *corev1.Pod) bool {
 	return slices.ContainsFunc(p.Status.Conditions, func(c corev1.PodCondition) bool { return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue })
 }
 
-func Replicas(d *appsv1.Deployment) int32 { return ptr.Deref(d.Spec.Replicas, 1) }
-
-// ReplicaSets returns the ReplicaSets of a Deployment, in any order.
-func ReplicaSets(ctx context.Context, c client.Reader, d *appsv1.Deployment) ([]appsv1.ReplicaSet, error) {
-	selector, err := metav1.LabelSelectorAsSelector(d.Spec.Selector)
+// ReplicaSets returns the ReplicaSets of a Deployment or an Argo Rollout, in any order.
+func ReplicaSets(ctx context.Context, c client.Reader, w *Workload) ([]appsv1.ReplicaSet, error) {
+	selector, err := metav1.LabelSelectorAsSelector(w.Selector)
 	if err != nil {
-		return nil, fmt.Errorf("reading the selector of deploy/%s: %w", d.Name, err)
+		return nil, fmt.Errorf("reading the selector of %s: %w", w.Target(), err)
 	}
-	return List(ctx, c, "replicasets of deploy/"+d.Name, &appsv1.ReplicaSetList{}, func(rs *appsv1.ReplicaSet) bool { return metav1.IsControlledBy(rs, d) },
-		client.InNamespace(d.Namespace), client.MatchingLabelsSelector{Selector: selector})
+	return List(ctx, c, "replicasets of "+w.Target().String(), &appsv1.ReplicaSetList{}, func(rs *appsv1.ReplicaSet) bool { return metav1.IsControlledBy(rs, w) },
+		client.InNamespace(w.Namespace), client.MatchingLabelsSelector{Selector: selector})
 }
 
 // Revision returns the number of an object's revision, or 0 if it has none yet.
 func Revision(obj metav1.Object) int64 { return int64(workload.Revision(obj)) }
 
 // Current returns the ReplicaSets of the newest revision and of the previous one. Each is nil if it does not exist.
-func Current(d *appsv1.Deployment, sets []appsv1.ReplicaSet) (current, previous *appsv1.ReplicaSet) {
-	newest := Revision(d)
+func Current(w *Workload, sets []appsv1.ReplicaSet) (current, previous *appsv1.ReplicaSet) {
+	newest := Revision(w)
 	for i := range sets {
 		set := &sets[i]
 		switch n := Revision(set); {
@@ -60,46 +56,38 @@ func Current(d *appsv1.Deployment, sets []appsv1.ReplicaSet) (current, previous 
 		}
 	}
 	// With Recreate, the new template gets its revision only when the old pods are gone.
-	if current != nil && d.Spec.Strategy.Type == appsv1.RecreateDeploymentStrategyType && !workload.SameTemplate(d, &current.Spec.Template) {
+	if current != nil && workload.DeletesAllFirst(w.Object) && !HasTemplate(w, current) {
 		return nil, current
 	}
 	return current, previous
 }
 
+// HasTemplate reports whether a ReplicaSet is known to have the newest template of a workload.
+func HasTemplate(w *Workload, set *appsv1.ReplicaSet) bool {
+	replicated, is := workload.As[workload.Replicated](w.Object)
+	return is && replicated.HasTemplate(&set.Spec.Template)
+}
+
 var errNoPrevious = errors.New("there is no earlier revision to roll back to")
 
-// Undo restores the template of the previous revision, unless somebody else has changed the Deployment.
-func Undo(ctx context.Context, c client.Client, d *appsv1.Deployment) error {
-	return undo(ctx, c, d, nil)
-}
-
-// UndoArgo does the same for an Argo Rollout. Outside its rollback window the Rollout goes through all steps again.
-func UndoArgo(ctx context.Context, c client.Client, a *Argo) error {
-	return undo(ctx, c, a.AsDeployment(), a)
-}
-
-func undo(ctx context.Context, c client.Client, d *appsv1.Deployment, a *Argo) error {
-	sets, err := ReplicaSets(ctx, c, d)
+// Undo restores the template of the previous revision, unless somebody else has changed the workload. Outside its rollback window, an
+// Argo Rollout goes through all steps again.
+func Undo(ctx context.Context, c client.Client, w *Workload) error {
+	sets, err := ReplicaSets(ctx, c, w)
 	if err != nil {
 		return err
 	}
-	_, previous := Current(d, sets)
+	_, previous := Current(w, sets)
 	if previous == nil {
 		return errNoPrevious
 	}
-	template, changed := previous.Spec.Template, d.DeepCopy()
-	delete(template.Labels, appsv1.DefaultDeploymentUniqueLabelKey) // the controller adds this label for each revision
-	delete(template.Labels, workload.RolloutHash)
-	changed.Spec.Template = template
-	before, after := client.Object(d), client.Object(changed)
-	if a != nil {
-		next, ok := a.SetTemplate(&template)
-		if !ok {
-			return fmt.Errorf("its pods are defined in deploy/%s; roll that back instead", a.Source)
-		}
-		before, after = a.Object, next
+	template := previous.Spec.Template
+	delete(template.Labels, workload.KindOf(string(w.Kind)).HashLabel) // the controller adds this label for each revision
+	undone, err := w.WithTemplate(&template)
+	if err != nil {
+		return err
 	}
-	if err := PatchLocked(ctx, c, before, after); err != nil {
+	if err := PatchLocked(ctx, c, w.Object, undone.Object); err != nil {
 		return fmt.Errorf("rolling back to revision %d: %w", Revision(previous), err)
 	}
 	return nil
@@ -114,15 +102,13 @@ func OwnerOf(pod *corev1.Pod) string {
 // PausedByFailures reports whether failing pulls pause an account or a workload, now or soon. A measured limit counts,
 // and a pause by a person does not.
 func PausedByFailures(ctx context.Context, c client.Reader, obj client.Object) (bool, error) {
-	owner := Target{Deployment, obj.GetName()}
-	switch o := obj.(type) {
-	case *v1alpha1.PullBudget:
-		return slices.ContainsFunc(o.Status.Accounts, func(a v1alpha1.AccountStatus) bool {
+	if budget, isBudget := obj.(*v1alpha1.PullBudget); isBudget {
+		return slices.ContainsFunc(budget.Status.Accounts, func(a v1alpha1.AccountStatus) bool {
 			return a.Learned != nil || (a.Breaker != nil && a.Breaker.State != "ok" && a.Breaker.Cause != string(core.Paused))
 		}), nil
-	case *appsv1.Deployment, *appsv1.StatefulSet, *appsv1.DaemonSet, *unstructured.Unstructured:
-		owner.Kind = Kind(workload.KindName(o))
-	default:
+	}
+	owner := Target{Kind(workload.KindName(obj)), obj.GetName()}
+	if !slices.Contains(RollingKinds(), owner.Kind) {
 		return false, nil
 	}
 	pods, err := PodsOf(ctx, c, obj.GetNamespace(), owner)
@@ -139,7 +125,7 @@ type Manager struct {
 }
 
 // ManagedBy finds the tool by the labels and annotations that it leaves on the objects it applies.
-func ManagedBy(obj client.Object) Manager {
+func ManagedBy(obj metav1.Object) Manager {
 	labels, notes := obj.GetLabels(), obj.GetAnnotations()
 	// Other tools use the tracking label of Argo CD too, so it counts only if Argo CD has written the object.
 	argo := slices.ContainsFunc(obj.GetManagedFields(), func(e metav1.ManagedFieldsEntry) bool { return strings.HasPrefix(e.Manager, "argocd") })

@@ -17,6 +17,7 @@ import (
 	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate/report"
 )
@@ -108,7 +109,7 @@ func (e checks) describeThrottling(f *view.Finding, s symptom, failures []failur
 	f.Facts = append(f.Facts, optionalFact("whose bucket", whoseAccount(s, failures, accounts), source)...)
 	if w := e.waveOf(s.host, failures); len(w.pods) > 0 {
 		text := fmt.Sprintf("%s on %s since %s (%d started, %d throttled)",
-			view.Noun(len(w.pods), "pod"), view.Noun(len(nodesUnder(w.pods)), "node"), w.from.UTC().Format("15:04 UTC"), w.withImage, w.refused)
+			prose.Plural(len(w.pods), "pod"), prose.Plural(len(nodesUnder(w.pods)), "node"), w.from.UTC().Format("15:04 UTC"), w.withImage, w.refused)
 		for _, c := range e.causes(w.pods) {
 			if text += "; " + c.Text; len(text) > 300 {
 				break

@@ -12,6 +12,8 @@ import (
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/pacer/text/prose"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -52,13 +54,13 @@ func (e checks) checkAlwaysBlocks() {
 	if len(blocked) == 0 {
 		return
 	}
-	names := view.Each(byFrequency(containers), func(c view.Counted) string { return c.Name })
+	names := lists.Map(byFrequency(containers), func(c view.Counted) string { return c.Name })
 	f := view.Finding{
 		Severity: fail, Registry: sets.List(hosts)[0],
 		Text: fmt.Sprintf("imagePullPolicy Always keeps %s %s from starting while pulls from %s fail, although nodes have the image",
-			view.ByCount(len(names), "container", "containers"), firstThree(names), firstThree(sets.List(hosts))),
-		Facts: optionalFact("container", view.Few(names, 10), Pods),
-		Fix:   "set imagePullPolicy to IfNotPresent for " + view.ByCount(len(names), "this container", "these containers") + ". For an injected sidecar, change the injector's configuration",
+			prose.ByCount(len(names), "container", "containers"), firstThree(names), firstThree(sets.List(hosts))),
+		Facts: optionalFact("container", prose.Few(names, 10), Pods),
+		Fix:   "set imagePullPolicy to IfNotPresent for " + prose.ByCount(len(names), "this container", "these containers") + ". For an injected sidecar, change the injector's configuration",
 	}
 	countReach(&f, blocked)
 	e.addWarning(f)

@@ -15,7 +15,7 @@ import (
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/plugin/cluster"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/plugin/lists"
 )
 
 // takesPullSecrets reports whether a pull secret could reach a pull. Static pods cannot refer to Secrets.
@@ -71,8 +71,8 @@ func (e *exam) heldAsAnonymous() []failure {
 // needCredentials returns the pulls for which a new pull secret is a fix.
 func (e *exam) needCredentials() []failure {
 	unused, _ := e.unusedSecrets()
-	spare := sets.New(view.Each(unused, func(s Secret) string { return s.Namespace })...)
-	failing := view.Where(e.failures, func(f failure) bool {
+	spare := sets.New(lists.Map(unused, func(s Secret) string { return s.Namespace })...)
+	failing := lists.Filter(e.failures, func(f failure) bool {
 		rejected := f.denied() && f.ongoing && len(f.secrets()) > 0 && e.faultOf(f).Part == feedback.AtLogin
 		// A new Secret does not end a lockout, because the wrong password would still be sent.
 		if f.LockedOut || e.canUseSecretNextDoor(f) {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -267,7 +268,7 @@ func ofFailures(name string, classes ...feedback.Class) check {
 }
 
 // Checks returns the names of all checks, in the order of the output.
-func Checks() []string { return view.Each(allChecks, func(c check) string { return c.name }) }
+func Checks() []string { return lists.Map(allChecks, func(c check) string { return c.name }) }
 
 // runChecks fills e.findings, the worst first. It returns the checks that found no problem, and those that cannot tell.
 func (e *exam) runChecks() (fine []string, unknown []view.UnknownCheck) {

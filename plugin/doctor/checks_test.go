@@ -11,6 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -49,11 +50,11 @@ func referenceTables(t *testing.T) map[string]string {
 	const head = "| check | finding | fix | reads |\n| --- | --- | --- | --- |\n"
 	tables := map[string]string{"failing pulls": "| check | failure classes |\n| --- | --- |\n", "slow pulls": head, "other checks": head}
 	for _, c := range allChecks {
-		reads := strings.Join(view.Each(c.reads, func(p Part) string { return string(p) }), ", ")
+		reads := strings.Join(lists.Map(c.reads, func(p Part) string { return string(p) }), ", ")
 		row := fmt.Sprintf("| `%s` | %s | %s | %s |\n", c.name, c.finds, c.fix, reads)
 		switch {
 		case len(c.classes) > 0:
-			classes := view.Each(c.classes, func(class feedback.Class) string { return string(class) })
+			classes := lists.Map(c.classes, func(class feedback.Class) string { return string(class) })
 			tables["failing pulls"] += fmt.Sprintf("| `%s` | %s |\n", c.name, strings.Join(classes, ", "))
 		case c.finds == "" || c.fix == "":
 			t.Errorf("%s does not say what it finds, and what helps", c.name)
@@ -69,7 +70,7 @@ func referenceTables(t *testing.T) map[string]string {
 func TestEveryClassOfFailureHasOneCheck(t *testing.T) {
 	t.Parallel()
 	for _, class := range append(feedback.Classes(), feedback.Unknown) {
-		if n := len(view.Where(allChecks, func(c check) bool { return slices.Contains(c.classes, class) })); n != 1 {
+		if n := len(lists.Filter(allChecks, func(c check) bool { return slices.Contains(c.classes, class) })); n != 1 {
 			t.Errorf("%d checks report the class %s, want 1", n, class)
 		}
 	}
@@ -99,7 +100,7 @@ var removals = map[Part]func(*Snapshot){
 
 func withoutEvents(reason string) func(*Snapshot) {
 	return func(s *Snapshot) {
-		s.Events = view.Where(s.Events, func(ev corev1.Event) bool { return ev.Reason != reason })
+		s.Events = lists.Filter(s.Events, func(ev corev1.Event) bool { return ev.Reason != reason })
 	}
 }
 

@@ -14,6 +14,8 @@ import (
 	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/core/quota"
+	"github.com/pullpace/pace/pacer/text/prose"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -70,7 +72,7 @@ func (e *exam) pulling() view.Pulling {
 }
 
 func nodesUnder(pods []*corev1.Pod) sets.Set[string] {
-	return sets.New(view.Each(pods, func(p *corev1.Pod) string { return p.Spec.NodeName })...)
+	return sets.New(lists.Map(pods, func(p *corev1.Pod) string { return p.Spec.NodeName })...)
 }
 
 var causeText = map[string]string{
@@ -122,7 +124,7 @@ func (e *exam) causes(pods []*corev1.Pod) []view.Cause {
 	out := make([]view.Cause, 0, len(found))
 	for k, pods := range found {
 		c := view.Cause{Kind: k.kind, Workload: workloadName(k.owner), Pods: len(pods), Nodes: len(nodesUnder(pods)), Since: began[k]}
-		c.Text = fmt.Sprintf("%s: %s on %s%s", c.Workload, view.Noun(c.Pods, "pod"), view.Noun(c.Nodes, "node"), causeText[c.Kind])
+		c.Text = fmt.Sprintf("%s: %s on %s%s", c.Workload, prose.Plural(c.Pods, "pod"), prose.Plural(c.Nodes, "node"), causeText[c.Kind])
 		out = append(out, c)
 	}
 	slices.SortFunc(out, func(a, b view.Cause) int {

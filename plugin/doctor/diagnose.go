@@ -14,6 +14,8 @@ import (
 
 	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/core/quota"
+	"github.com/pullpace/pace/pacer/text/prose"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -86,19 +88,19 @@ func (e *exam) verdict() (word, text string) {
 			if strings.HasSuffix(verdict.begins, ". ") {
 				f.Text = strings.ToUpper(f.Text[:1]) + f.Text[1:]
 			}
-			return verdict.word, fmt.Sprintf("%s%s (%s, %s, %s)", verdict.begins, f.Text, view.Noun(f.Pods, "pod"), view.Noun(f.Nodes, "node"), view.Noun(f.Workloads, "workload"))
+			return verdict.word, fmt.Sprintf("%s%s (%s, %s, %s)", verdict.begins, f.Text, prose.Plural(f.Pods, "pod"), prose.Plural(f.Nodes, "node"), prose.Plural(f.Workloads, "workload"))
 		}
 	}
 	if len(e.findings) == 0 {
 		text = "no pull" + inScope + " is failing, and no problems were found"
-		if blind := view.Where(allChecks, e.lacksDataFor); len(blind) > 0 {
-			text += ", but the data for " + view.Noun(len(blind), "check") + " could not be read"
+		if blind := lists.Filter(allChecks, e.lacksDataFor); len(blind) > 0 {
+			text += ", but the data for " + prose.Plural(len(blind), "check") + " could not be read"
 		}
 		return Healthy, text
 	}
 	text = "no pull" + inScope + " is failing now; " + e.findings[0].Text
 	if n := len(e.findings); n > 1 {
-		text += fmt.Sprintf(" (and %s)", view.Noun(n-1, "more finding"))
+		text += fmt.Sprintf(" (and %s)", prose.Plural(n-1, "more finding"))
 	}
 	return Warnings, text
 }
@@ -114,7 +116,7 @@ func (e *exam) cluster() view.DiagnosedCluster {
 		}
 	}
 	c.Architectures = byFrequency(arch)
-	c.Runtimes = view.Each(byFrequency(runtimes), func(r view.Counted) view.RuntimeCost { return runtimeCost(r.Name, r.Count) })
+	c.Runtimes = lists.Map(byFrequency(runtimes), func(r view.Counted) view.RuntimeCost { return runtimeCost(r.Name, r.Count) })
 	return c
 }
 

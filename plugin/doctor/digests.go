@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/pullpace/pace/pacer/core"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/plugin/lists"
 )
 
 // imageCopy is what one node has under a tag. CRI-O lists two digests: that of the index, and that of its platform's manifest.
@@ -32,7 +32,7 @@ func (e *exam) digestIn(ref string, image core.Image) string {
 func (e *exam) listedDigests(image core.Image) []imageCopy {
 	var copies []imageCopy
 	for _, l := range e.listings()[image] {
-		digests := sets.New(view.Each(l.names, func(name string) string { return e.digestIn(name, image) })...).Delete("")
+		digests := sets.New(lists.Map(l.names, func(name string) string { return e.digestIn(name, image) })...).Delete("")
 		if len(digests) > 0 {
 			copies = append(copies, imageCopy{l.node, digests})
 		}

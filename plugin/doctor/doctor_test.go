@@ -21,6 +21,7 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/plugin/cluster"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -284,7 +285,7 @@ func TestEveryCheckIsAccountedFor(t *testing.T) {
 		found[tc.check] = true
 	}
 	d := Diagnose(healthy().Snapshot, Scope{}, nil)
-	for _, c := range view.Where(allChecks, func(c check) bool { return c.run != nil }) {
+	for _, c := range lists.Filter(allChecks, func(c check) bool { return c.run != nil }) {
 		check := c.name
 		if !found[check] {
 			t.Errorf("no planted fault is found by %s", check)

@@ -20,7 +20,9 @@ import (
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/plugin/cluster"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -243,7 +245,7 @@ func (e *exam) accounts(host string) []v1alpha1.AccountStatus {
 
 // findThrottledBy returns the pulls of the whole cluster that a registry throttled.
 func (e *exam) findThrottledBy(host string) []failure {
-	return view.Where(e.allFailures, func(f failure) bool { return f.host == host && f.Class == feedback.Throttled })
+	return lists.Filter(e.allFailures, func(f failure) bool { return f.host == host && f.Class == feedback.Throttled })
 }
 
 // hasQuota reports whether a registry is known to limit pulls. Docker Hub does, unless the controller has read otherwise.
@@ -287,7 +289,7 @@ func optionalFact(name, text string, source Part) []view.Fact {
 	return []view.Fact{{Name: name, Text: text, Source: string(source)}}
 }
 
-func firstThree(names []string) string { return view.Few(names, 3) }
+func firstThree(names []string) string { return prose.Few(names, 3) }
 
 // byFrequency returns the counts, the largest first.
 func byFrequency(counts map[string]int) []view.Counted {
@@ -301,7 +303,7 @@ func byFrequency(counts map[string]int) []view.Counted {
 
 // frequencies returns the largest counts in a line: "a (3), b (1)".
 func frequencies(counts map[string]int) string {
-	return firstThree(view.Each(byFrequency(counts), func(c view.Counted) string { return fmt.Sprintf("%s (%d)", c.Name, c.Count) }))
+	return firstThree(lists.Map(byFrequency(counts), func(c view.Counted) string { return fmt.Sprintf("%s (%d)", c.Name, c.Count) }))
 }
 
 func oneIf(yes bool) int {
@@ -313,7 +315,7 @@ func oneIf(yes bool) int {
 
 // setReach says what failures reach, and when they were seen.
 func setReach(f *view.Finding, failures []failure) {
-	countReach(f, view.Each(failures, func(x failure) affectedPod { return x.affectedPod }))
+	countReach(f, lists.Map(failures, func(x failure) affectedPod { return x.affectedPod }))
 	for _, x := range failures {
 		f.Now = f.Now || x.ongoing || x.unsettled
 		f.From, f.To = quota.Earlier(f.From, x.from), quota.Later(f.To, x.to)
@@ -334,7 +336,7 @@ func countReach(f *view.Finding, affected []affectedPod) {
 }
 
 func nodesOf(failures []failure) sets.Set[string] {
-	return sets.New(view.Each(failures, func(f failure) string { return f.node })...).Delete("")
+	return sets.New(lists.Map(failures, func(f failure) string { return f.node })...).Delete("")
 }
 
 // workloadName returns "shop/web" for a Deployment, and "shop/job/web" for other kinds.
@@ -346,5 +348,5 @@ func workloadName(o workload.Owner) string {
 }
 
 func workloadNames(owners sets.Set[workload.Owner]) []string {
-	return slices.Sorted(slices.Values(view.Each(owners.UnsortedList(), workloadName)))
+	return slices.Sorted(slices.Values(lists.Map(owners.UnsortedList(), workloadName)))
 }

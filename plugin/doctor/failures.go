@@ -18,7 +18,7 @@ import (
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/plugin/internal/mirror"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/plugin/lists"
 )
 
 // affectedPod is a pod that a finding is about.
@@ -92,7 +92,7 @@ func (e *exam) findFailures() {
 	slices.SortFunc(e.allFailures, func(a, b failure) int {
 		return cmp.Or(cmp.Compare(a.namespace, b.namespace), cmp.Compare(a.pod, b.pod), cmp.Compare(a.image, b.image), a.to.Compare(b.to), cmp.Compare(a.message, b.message))
 	})
-	e.failures = view.Where(e.allFailures, e.failureInScope)
+	e.failures = lists.Filter(e.allFailures, e.failureInScope)
 }
 
 // addFailuresOf adds the pulls of a pod that fail now, and takes them out of fromEvents.
@@ -218,7 +218,7 @@ func OwnLimits(s *Snapshot) []string {
 	var nodes []string
 	for _, f := range newExam(s, Scope{}).failures {
 		if f.Class == feedback.KubeletQPS && f.node != "" {
-			nodes = view.AppendNew(nodes, f.node)
+			nodes = lists.AppendNew(nodes, f.node)
 		}
 	}
 	return nodes[:min(len(nodes), 2)]

@@ -15,6 +15,7 @@ import (
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -178,7 +179,7 @@ func (e *exam) adviseOnLastCopies(f *view.Finding, failures []failure) {
 	if failures[0].neverPulls() {
 		f.Facts = append(f.Facts, optionalFact("copies on", firstThree(sets.List(nodes.Difference(nodesOf(failures)))), Nodes)...)
 	} else if len(nodes) > 0 && f.Fault != string(feedback.AtNode) && f.Fault != string(feedback.AtLimit) {
-		f.Facts = append(f.Facts, optionalFact("copies on", view.Few(sets.List(nodes), 10), Nodes)...)
+		f.Facts = append(f.Facts, optionalFact("copies on", prose.Few(sets.List(nodes), 10), Nodes)...)
 		f.Fix += ". Keep the nodes that have copies, which may be the last, and export the images there: `ctr -n k8s.io images export FILE IMAGE`"
 	}
 }

@@ -17,8 +17,10 @@ import (
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/mirror"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -59,7 +61,7 @@ func (l *fixList) add(kind, registry, title string, change ...string) {
 // lack notes why a fix is not offered, unless why is empty.
 func (l *fixList) lack(kind, title, why string) {
 	if why != "" {
-		l.unavailable = view.AppendNew(l.unavailable, view.UnavailableFix{Kind: kind, Title: title, Why: why})
+		l.unavailable = lists.AppendNew(l.unavailable, view.UnavailableFix{Kind: kind, Title: title, Why: why})
 	}
 }
 
@@ -75,7 +77,7 @@ func (e remedies) fixes() ([]view.Fix, []view.UnavailableFix) {
 		list.add(Pin, "", pinTitle, e.pins.commands()...)
 	}
 	patches := e.useSecretCommands()
-	list.add(UseSecret, "", fmt.Sprintf("use the existing pull secret (%s)", view.Noun(len(patches), "patch")), e.thenRecreateBarePods(patches)...)
+	list.add(UseSecret, "", fmt.Sprintf("use the existing pull secret (%s)", prose.Plural(len(patches), "patch")), e.thenRecreateBarePods(patches)...)
 	e.addSecretsNextDoor(list)
 	list.add(Undo, "", "roll back to the previous revision", e.undoCommands()...)
 	list.add(Undo, "", "abort or undo the Argo Rollout", e.abortCommands()...)
@@ -90,7 +92,7 @@ func (e remedies) fixes() ([]view.Fix, []view.UnavailableFix) {
 	})...)
 	if e.found(CheckTaint) {
 		list.add(Declare, "", "declare the startup taint in Karpenter, so that Pace can delay pulls on new nodes", commandsFor(e.undeclaredPools(), func(p cluster.KarpenterPool) (string, []string) {
-			return p.Name, []string{fmt.Sprintf("# NodePool %s: Karpenter would mark %s as drifted. When you are ready to have them replaced, remove only the disruption budget that this adds.", p.Name, view.Noun(len(p.Among(e.Nodes)), "node")),
+			return p.Name, []string{fmt.Sprintf("# NodePool %s: Karpenter would mark %s as drifted. When you are ready to have them replaced, remove only the disruption budget that this adds.", p.Name, prose.Plural(len(p.Among(e.Nodes)), "node")),
 				p.StopDrift() + " &&", p.Declare()}
 		})...)
 	}
@@ -303,7 +305,7 @@ func (e remedies) optInHints(host string) []string {
 	var out []string
 	for _, f := range e.helped(host) {
 		if safe(f.namespace) {
-			out = view.AppendNew(out, shell.Command("# kubectl label namespace %s %s=%s", f.namespace, v1alpha1.LabelPace, v1alpha1.LabelPaceEnabled))
+			out = lists.AppendNew(out, shell.Command("# kubectl label namespace %s %s=%s", f.namespace, v1alpha1.LabelPace, v1alpha1.LabelPaceEnabled))
 		}
 	}
 	return out

@@ -11,6 +11,7 @@ import (
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/plugin/internal/mirror"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -22,7 +23,7 @@ func (e remedies) addKubeletFixes(list *fixList) {
 		list.lack(kind, title, whyNot)
 	}
 	if slices.ContainsFunc(e.findings, func(f view.Finding) bool { return f.Check == CheckKubeletQPS && !isProviders(f) }) {
-		rejected := view.Where(e.failures, func(f failure) bool { return f.Class == feedback.KubeletQPS && e.leftToProvider(f) == "" })
+		rejected := lists.Filter(e.failures, func(f failure) bool { return f.Class == feedback.KubeletQPS && e.leftToProvider(f) == "" })
 		platforms := e.kubeletPlatforms(sets.List(nodesOf(rejected)))
 		add(KubeletQPS, "raise the kubelets' own pull rate limit", platforms, []string{"registryPullQPS: 50", "registryBurst: 100"}, []string{"registry-qps = 50", "registry-burst = 100"})
 		if slices.ContainsFunc(platforms, mirror.Platform.IsManaged) {
@@ -42,7 +43,7 @@ func (e remedies) addKubeletFixes(list *fixList) {
 // of all nodes.
 func (e *exam) kubeletPlatforms(names []string) []mirror.Platform {
 	named := sets.New(names...)
-	nodes := view.Where(e.Nodes, func(n corev1.Node) bool { return named.Has(n.Name) })
+	nodes := lists.Filter(e.Nodes, func(n corev1.Node) bool { return named.Has(n.Name) })
 	if len(nodes) == 0 {
 		nodes = slices.Clone(e.Nodes)
 	}
@@ -58,7 +59,7 @@ func (e *exam) kubeletAdvice(nodes []string, advice, alternative string) string 
 	if slices.ContainsFunc(platforms, func(p mirror.Platform) bool { return !p.IsManaged() }) {
 		return advice
 	}
-	names := view.Each(platforms, func(p mirror.Platform) string { return string(p) })
+	names := lists.Map(platforms, func(p mirror.Platform) string { return string(p) })
 	return alternative + ". The provider manages the kubelet's configuration on " + firstThree(names) + " nodes"
 }
 
@@ -95,7 +96,7 @@ func maxPodsSettings(platforms []mirror.Platform) []string {
 
 // prePullCommands make new nodes pull the images of the namespaces whose pulls a kubelet rejected.
 func (e remedies) prePullCommands(rejected []failure) []string {
-	namespaces := sets.New(view.Each(rejected, func(f failure) string { return f.namespace })...)
+	namespaces := sets.New(lists.Map(rejected, func(f failure) string { return f.namespace })...)
 	commands := commandsFor(sets.List(namespaces), func(namespace string) (string, []string) {
 		return namespace, []string{shell.Command("kubectl pace prepull --new-nodes -n %s", namespace)}
 	})
@@ -123,7 +124,7 @@ func kubeletSettings(platforms []mirror.Platform, fields, onBottlerocket []strin
 		case p == mirror.Bottlerocket || p.IsManaged():
 			skipped = append(skipped, string(p))
 		default:
-			places = view.AppendNew(places, kubeletPlace(p))
+			places = lists.AppendNew(places, kubeletPlace(p))
 		}
 	}
 	if len(places) > 0 {

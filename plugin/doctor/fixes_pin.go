@@ -12,7 +12,8 @@ import (
 
 	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/kube/workload"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/pacer/text/prose"
+	"github.com/pullpace/pace/plugin/lists"
 )
 
 // pinPlan says how workloads change to imagePullPolicy IfNotPresent.
@@ -47,7 +48,7 @@ func (e *exam) planPins() pinPlan {
 	owners := slices.SortedFunc(maps.Keys(asking), func(a, b workload.Owner) int { return cmp.Compare(workloadName(a), workloadName(b)) })
 	for i, owner := range owners {
 		if len(plan.steps) >= maxPatches {
-			plan.steps = append(plan.steps, comment("Run doctor again for %s.", view.Noun(len(owners)-i, "more workload")))
+			plan.steps = append(plan.steps, comment("Run doctor again for %s.", prose.Plural(len(owners)-i, "more workload")))
 			break
 		}
 		e.pinWorkload(&plan, owner, pods[owner])
@@ -117,7 +118,7 @@ func pinPatch(field string, containers []corev1.Container) []string {
 	if len(containers) == 0 {
 		return nil
 	}
-	patches := view.Each(containers, func(c corev1.Container) string {
+	patches := lists.Map(containers, func(c corev1.Container) string {
 		if c.Image == "" {
 			return fmt.Sprintf(`{"name":%q,"imagePullPolicy":"IfNotPresent"}`, c.Name)
 		}
@@ -133,5 +134,5 @@ func (p pinPlan) commands() []string {
 	return slices.Concat([]string{
 		"# Updates then stop: pods no longer get an image that is pushed to the same tag. To update, change the tag or the digest.",
 		"# Each patch starts a rollout, which restarts the pods. Make the same change in your manifests, or the next deployment undoes it.",
-	}, p.steps, view.Each(p.refusals, func(refusal string) string { return comment("Not pinned: %s.", refusal) }))
+	}, p.steps, lists.Map(p.refusals, func(refusal string) string { return comment("Not pinned: %s.", refusal) }))
 }

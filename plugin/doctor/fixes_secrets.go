@@ -15,7 +15,8 @@ import (
 	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/registries"
 	"github.com/pullpace/pace/internal/shell"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/pacer/text/prose"
+	"github.com/pullpace/pace/plugin/lists"
 )
 
 // doctor does not read Secrets, so any Secret may have working credentials for another registry. The commands of this file
@@ -32,7 +33,7 @@ func (e remedies) useSecretCommands() []string {
 	}
 	var out []string
 	for _, namespace := range slices.Sorted(maps.Keys(unused)) {
-		for _, account := range sets.List(sets.New(view.Each(bare[namespace], serviceAccountOf)...)) {
+		for _, account := range sets.List(sets.New(lists.Map(bare[namespace], serviceAccountOf)...)) {
 			if safe(account) {
 				out = append(out, e.addToAccount(namespace, account, unused[namespace]...))
 			}
@@ -46,10 +47,10 @@ const recreateNote = "# Only new pods get the pull secret. Rerun failing Jobs an
 // thenRecreateBarePods completes the patches of useSecretCommands, because the pull secrets of an existing pod cannot change.
 func (e remedies) thenRecreateBarePods(patches []string) []string {
 	unused, _ := e.unusedSecrets()
-	patched := sets.New(view.Each(unused, func(s Secret) string { return s.Namespace })...)
+	patched := sets.New(lists.Map(unused, func(s Secret) string { return s.Namespace })...)
 	recreations := sets.New[string]()
 	hosts := sets.New[string]()
-	for _, f := range append(view.Where(e.failures, e.failsAsAnonymous), e.heldAsAnonymous()...) {
+	for _, f := range append(lists.Filter(e.failures, e.failsAsAnonymous), e.heldAsAnonymous()...) {
 		if f.ongoing && f.takesPullSecrets() && patched.Has(f.namespace) && len(recreations) < maxPatches {
 			recreations.Insert(recreateCommand(f.named))
 			hosts.Insert(f.host)
@@ -90,7 +91,7 @@ func (e remedies) addToAccount(namespace, account string, secrets ...string) str
 }
 
 func joinEach(format string, names []string) string {
-	return strings.Join(view.Each(names, func(name string) string { return fmt.Sprintf(format, name) }), ",")
+	return strings.Join(lists.Map(names, func(name string) string { return fmt.Sprintf(format, name) }), ",")
 }
 
 // newSecret is a pull secret to create.
@@ -156,7 +157,7 @@ func (e remedies) planMissingSecrets() map[Secret]*newSecret {
 		p := &e.Pods[i]
 		for _, s := range namedBy(p.Namespace, p.Spec.ImagePullSecrets) {
 			if missing[s] > 0 && safe(s.Namespace, s.Name) {
-				hosts[s] = view.AppendNew(hosts[s], view.Each(e.pullsOf(p), func(pull inspect.Pull) string { return pull.Host })...)
+				hosts[s] = lists.AppendNew(hosts[s], lists.Map(e.pullsOf(p), func(pull inspect.Pull) string { return pull.Host })...)
 			}
 		}
 	}
@@ -175,7 +176,7 @@ func (e remedies) planMissingSecrets() map[Secret]*newSecret {
 func (e remedies) addToPods(f failure, name string, secret *newSecret, added map[podKey][]string) {
 	account := podKey{f.namespace, serviceAccountOf(f.named)}
 	// A patch of the template repeats the pod's secrets, because a pod that names any no longer inherits those of its ServiceAccount.
-	names := append(view.Each(f.secrets(), func(s Secret) string { return s.Name }), name)
+	names := append(lists.Map(f.secrets(), func(s Secret) string { return s.Name }), name)
 	patch := patchTemplate(f.owner, `"imagePullSecrets":[`+joinEach(`{"name":%q}`, names)+"]")
 	rollsOut := !workload.Is[workload.Ordered](f.owner.Kind) // it waits for its failing pod
 	switch {
@@ -183,16 +184,16 @@ func (e remedies) addToPods(f failure, name string, secret *newSecret, added map
 		if len(e.secretsOfAccount(f.namespace, account.name)) > 0 {
 			delete(added, account) // the patch appends, so it need not repeat them
 		}
-		added[account] = view.AppendNew(added[account], name)
+		added[account] = lists.AppendNew(added[account], name)
 		patch = e.addToAccount(f.namespace, account.name, added[account]...)
 		rollsOut = false
 	case patch == "" || f.named == nil || !safe(f.owner.Name) || !safe(names...):
-		secret.manual = view.AppendNew(secret.manual, f.owner.Kind+" "+f.owner.Name)
+		secret.manual = lists.AppendNew(secret.manual, f.owner.Kind+" "+f.owner.Name)
 		return
 	}
-	secret.patches = view.AppendNew(secret.patches, patch)
+	secret.patches = lists.AppendNew(secret.patches, patch)
 	if command := recreateCommand(f.named); command != "" && f.ongoing && !rollsOut && len(secret.recreations) < maxPatches {
-		secret.recreations = view.AppendNew(secret.recreations, command)
+		secret.recreations = lists.AppendNew(secret.recreations, command)
 	}
 }
 
@@ -217,7 +218,7 @@ func makeSecretTitle(host string) string {
 	return "create a pull secret with valid credentials"
 }
 
-func lifetimeOf(t registries.Token) string { return view.Noun(int(t.Lifetime.Hours()), "hour") }
+func lifetimeOf(t registries.Token) string { return prose.Plural(int(t.Lifetime.Hours()), "hour") }
 
 // expiryWarnings returns comments about the registries whose tokens expire. A kubelet does not fall back to anonymous pulls, so an
 // expired token also breaks the pulls of public images.
@@ -237,7 +238,7 @@ func expiryWarnings(hosts []string) []string {
 			lines = append(lines, "# For a Secret that lasts, use "+token.Lasting+" instead of that token.")
 		}
 		lines = append(lines, "# The kubelet's credential provider needs no Secret and renews the token itself: "+token.Provider+".")
-		warnings = view.AppendNew(warnings, strings.Join(lines, "\n"))
+		warnings = lists.AppendNew(warnings, strings.Join(lines, "\n"))
 	}
 	return warnings
 }
@@ -263,7 +264,7 @@ func (n *newSecret) commands(s Secret) []string {
 	out = append(out, strings.Join(slices.Concat([]string{create}, n.patches, n.recreations), " &&\n"))
 	if len(n.manual) > 0 {
 		out = append(out, fmt.Sprintf("# Then add %s beside the current pull secrets of these workloads, in the template or ServiceAccount that lists them,", s.Name),
-			comment("and recreate the failing pods: %s", view.Few(n.manual, 5)))
+			comment("and recreate the failing pods: %s", prose.Few(n.manual, 5)))
 	}
 	return out
 }

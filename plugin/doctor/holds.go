@@ -15,7 +15,9 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/plugin/cluster"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate/report"
 )
@@ -41,7 +43,7 @@ func (e checks) checkHeldNodes() {
 		return
 	}
 	f := view.Finding{Nodes: len(held), Objects: held, To: e.Now,
-		Text: fmt.Sprintf("Pace has tainted %s to keep pods from starting there until the registry can serve their pulls", view.Noun(len(held), "new node")),
+		Text: fmt.Sprintf("Pace has tainted %s to keep pods from starting there until the registry can serve their pulls", prose.Plural(len(held), "new node")),
 		Fix:  "wait, or run `kubectl pace expedite node/NAME --reason ...`. For details, run `kubectl pace explain node/NAME`"}
 	var last time.Time
 	for _, name := range held {
@@ -53,7 +55,7 @@ func (e checks) checkHeldNodes() {
 	}
 	if late := e.nodesInScope(e.overdue); len(late) > 0 {
 		f.Severity, f.Nodes, f.Objects = fail, len(late), late
-		f.Text = fmt.Sprintf("Pace's taint is still on %s after nodes.maxHold expired, because neither the controller nor its failsafe removed it", view.Noun(len(late), "node"))
+		f.Text = fmt.Sprintf("Pace's taint is still on %s after nodes.maxHold expired, because neither the controller nor its failsafe removed it", prose.Plural(len(late), "node"))
 		f.Facts = append(f.Facts, optionalFact("controller", e.controller(), Budgets)...)
 		f.Fix = "remove the taint from these nodes, then check the failsafe's logs"
 	}
@@ -64,7 +66,7 @@ func (e checks) checkHeldNodes() {
 // more or no controller would end it.
 func (e *exam) poolsLeftPaused() []cluster.KarpenterPool {
 	asked := e.lacks(Budgets) || e.Controller.Alive(e.Now) && slices.ContainsFunc(e.Policies, func(p v1alpha1.PacePolicy) bool { return p.Spec.PausesDisruption() })
-	return view.Where(e.NodePools, func(p cluster.KarpenterPool) bool { return p.Paused && !asked })
+	return lists.Filter(e.NodePools, func(p cluster.KarpenterPool) bool { return p.Paused && !asked })
 }
 
 // checkPausedDisruption finds NodePools with a disruption budget that Pace left behind.
@@ -74,7 +76,7 @@ func (e checks) checkPausedDisruption() {
 		return
 	}
 	f := view.Finding{Facts: optionalFact("controller", e.controller(), Budgets),
-		Text: fmt.Sprintf("Pace left a disruption budget behind in %s, which slows or stops Karpenter's replacement of nodes", view.Noun(len(pools), "NodePool")),
+		Text: fmt.Sprintf("Pace left a disruption budget behind in %s, which slows or stops Karpenter's replacement of nodes", prose.Plural(len(pools), "NodePool")),
 		Fix:  "remove the disruption budget and the annotation " + v1alpha1.AnnotationDisruption}
 	for _, p := range pools {
 		f.Nodes, f.Objects = f.Nodes+len(p.Among(e.Nodes)), append(f.Objects, p.Name)
@@ -102,10 +104,10 @@ func (e checks) checkUndeclaredTaint() {
 	for _, p := range pools {
 		n := len(p.Among(e.Nodes))
 		f.Nodes, f.Objects = f.Nodes+n, append(f.Objects, p.Name)
-		f.Facts = append(f.Facts, optionalFact(p.Name, view.Noun(n, "node")+" would drift", NodePools)...)
+		f.Facts = append(f.Facts, optionalFact(p.Name, prose.Plural(n, "node")+" would drift", NodePools)...)
 	}
 	f.Text = fmt.Sprintf("PacePolicy %s is set to delay pulls on new nodes, but %s %s not declare the startup taint %s, so new nodes there pull without being paced. If you declare the taint, Karpenter marks %s as drifted",
-		e.policiesThatHoldNodes()[0].Name, view.Noun(len(pools), "Karpenter NodePool"), view.ByCount(len(pools), "does", "do"), v1alpha1.Taint, view.Noun(f.Nodes, "node"))
+		e.policiesThatHoldNodes()[0].Name, prose.Plural(len(pools), "Karpenter NodePool"), prose.ByCount(len(pools), "does", "do"), v1alpha1.Taint, prose.Plural(f.Nodes, "node"))
 	e.addWarning(f)
 }
 
@@ -123,7 +125,7 @@ func (e checks) checkToleratedTaint() {
 	slices.Sort(names)
 	if len(names) > 0 {
 		e.addWarning(view.Finding{Workloads: len(names), Objects: names, Facts: optionalFact("daemonsets", firstThree(names), DaemonSets),
-			Text: fmt.Sprintf("the pods of %s tolerate the taint %s, so Pace cannot delay their pulls on new nodes", view.Noun(len(names), "DaemonSet"), v1alpha1.Taint),
+			Text: fmt.Sprintf("the pods of %s tolerate the taint %s, so Pace cannot delay their pulls on new nodes", prose.Plural(len(names), "DaemonSet"), v1alpha1.Taint),
 			Fix:  "make the DaemonSets tolerate specific taints instead of all taints (operator Exists without a key), or bake their images into the nodes. Pace counts the DaemonSets' pulls in any case"})
 	}
 }
@@ -138,7 +140,7 @@ func (e checks) checkLongNodeHolds() {
 		if longest, _ := p.Spec.HoldsNodes(); longest >= AutoscalerPatience {
 			e.addWarning(view.Finding{Objects: []string{p.Name},
 				Text:  fmt.Sprintf("PacePolicy %s may keep a new node tainted for %s, but cluster-autoscaler waits only %s for a node. The autoscaler then adds another node, and removes the tainted node 5m later", p.Name, report.Short(longest), report.Short(AutoscalerPatience)),
-				Facts: optionalFact("nodes", view.Noun(len(others), "node")+" not managed by Karpenter, which has no such timeout", Nodes),
+				Facts: optionalFact("nodes", prose.Plural(len(others), "node")+" not managed by Karpenter, which has no such timeout", Nodes),
 				Fix:   "set nodes.maxHold below 15m, or raise cluster-autoscaler's --max-node-provision-time and --max-node-startup-time above nodes.maxHold"})
 		}
 	}
@@ -162,7 +164,7 @@ func (e checks) checkHoldsLeft() {
 		}
 	}
 	if len(f.Objects) > 0 {
-		f.Text = fmt.Sprintf("Pace's temporary changes, such as scheduling gates, remain on %s and %s, and no controller will undo them: %s", view.Noun(f.Workloads, "Deployment"), view.Noun(f.Pods, "pod"), firstThree(f.Objects))
+		f.Text = fmt.Sprintf("Pace's temporary changes, such as scheduling gates, remain on %s and %s, and no controller will undo them: %s", prose.Plural(f.Workloads, "Deployment"), prose.Plural(f.Pods, "pod"), firstThree(f.Objects))
 		e.addWarning(f)
 	}
 }

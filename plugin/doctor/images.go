@@ -14,6 +14,8 @@ import (
 	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/registries"
 	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/pacer/text/prose"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -26,7 +28,7 @@ func (e checks) checkAlwaysAsking() {
 	var asking []affectedPod
 	crio := sets.New[string]()
 	hosts := sets.New[string]()
-	for _, p := range view.Where(e.activePods, e.alwaysAsks) {
+	for _, p := range lists.Filter(e.activePods, e.alwaysAsks) {
 		asking = append(asking, e.affected(p))
 		for _, pull := range e.pullsOf(p) {
 			if pull.Always {
@@ -47,18 +49,18 @@ func (e checks) checkAlwaysAsking() {
 	f.Facts = append(f.Facts, optionalFact("cannot be pinned", firstThree(e.pins.refusals), Pods)...)
 	cost := "containerd sends a HEAD request" + e.costOfHEAD(hosts)
 	if len(crio) > 0 {
-		cost += fmt.Sprintf(". On %s, CRI-O requests 1 - 2 manifests even if the image is present", view.Noun(len(crio), "node"))
+		cost += fmt.Sprintf(". On %s, CRI-O requests 1 - 2 manifests even if the image is present", prose.Plural(len(crio), "node"))
 	}
 	f.Text = fmt.Sprintf("the kubelet contacts the registry whenever it starts a container of %s (%s with imagePullPolicy Always, which is the default for the tag latest). For each start, %s",
-		view.Noun(f.Workloads, "workload"), view.Noun(f.Pods, "pod"), cost)
+		prose.Plural(f.Workloads, "workload"), prose.Plural(f.Pods, "pod"), cost)
 	e.addWarning(f)
 }
 
 // costOfHEAD says what a HEAD request costs at some registries, as far as that is known.
 func (e *exam) costOfHEAD(hosts sets.Set[string]) string {
-	limited := view.Where(sets.List(hosts), e.hasQuota)
-	counting := view.Where(limited, e.countsHEAD)
-	free := view.Where(limited, func(host string) bool { return registries.Of(host).FreeHEAD })
+	limited := lists.Filter(sets.List(hosts), e.hasQuota)
+	counting := lists.Filter(limited, e.countsHEAD)
+	free := lists.Filter(limited, func(host string) bool { return registries.Of(host).FreeHEAD })
 	switch {
 	case len(counting) > 0:
 		return ", which counts against the rate limit of " + firstThree(counting)
@@ -131,7 +133,7 @@ func (e checks) checkStuckPods() {
 	countReach(&f, stuck)
 	f.Text = fmt.Sprintf("%s cannot start: %s. Until that is fixed, each pod requests its image from %s every 10 to 15 seconds. That adds up to %d - %d requests per hour",
 		firstThree(f.Objects), f.Facts[0].Text, firstThree(sets.List(hosts)), 240*len(stuck), 360*len(stuck))
-	limited := view.Where(sets.List(hosts), e.hasQuota)
+	limited := lists.Filter(sets.List(hosts), e.hasQuota)
 	switch {
 	case slices.ContainsFunc(limited, e.countsHEAD):
 		f.Text += ", which all count against the rate limit"

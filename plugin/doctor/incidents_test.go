@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pullpace/pace/internal/kube/workload"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate"
 )
@@ -79,8 +80,8 @@ func checkIncidents(t *testing.T, incidents map[string]incident) {
 			page.WriteString(fix.Change)
 		}
 		text := strings.Join(strings.Fields(page.String()), " ")
-		missing := view.Where(tc.want, func(words string) bool { return !strings.Contains(text, words) })
-		wrong := view.Where(tc.never, func(words string) bool { return strings.Contains(text, words) })
+		missing := lists.Filter(tc.want, func(words string) bool { return !strings.Contains(text, words) })
+		wrong := lists.Filter(tc.never, func(words string) bool { return strings.Contains(text, words) })
 		if len(missing)+len(wrong) > 0 {
 			t.Errorf("%s: doctor does not say %q, and says %q:\n%s", name, missing, wrong, &page)
 		}

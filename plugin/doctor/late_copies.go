@@ -7,6 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -38,7 +39,7 @@ func startedAfter(p *corev1.Pod, t time.Time) bool {
 // adviseOnLateCopies puts waiting first if every failing pod will start without a pull. The registry's answer still matters for
 // other nodes.
 func (e *exam) adviseOnLateCopies(f *view.Finding, failures []failure) {
-	ongoing := view.Where(failures, func(x failure) bool { return x.ongoing })
+	ongoing := lists.Filter(failures, func(x failure) bool { return x.ongoing })
 	if len(ongoing) == 0 || slices.ContainsFunc(ongoing, func(x failure) bool { return !e.startsFromCopy(x) || e.isSuperseded(x) }) {
 		return
 	}

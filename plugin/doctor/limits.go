@@ -12,6 +12,8 @@ import (
 	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/registries"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/text/prose"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate/report"
 )
@@ -42,7 +44,7 @@ type rateLimit struct {
 
 // String returns the limit in words, such as "10 pulls per 1s".
 func (l rateLimit) String() string {
-	return view.Noun(l.Count, string(l.Unit)) + " per " + report.Short(l.Window)
+	return prose.Plural(l.Count, string(l.Unit)) + " per " + report.Short(l.Window)
 }
 
 func pullsPer(count int64, window time.Duration) declare.Limit {
@@ -129,7 +131,7 @@ func (e *exam) reportsLimit(host string) bool {
 // publishedLimit returns the one of a registry's published limits that applies to the throttled pods.
 func (e *exam) publishedLimit(host string) registries.Limit {
 	profile := registries.Of(host)
-	pods := view.Where(e.throttledBy(host), func(f failure) bool { return f.named != nil })
+	pods := lists.Filter(e.throttledBy(host), func(f failure) bool { return f.named != nil })
 	logIn := len(pods) > 0 && !slices.ContainsFunc(pods, func(f failure) bool { return len(f.secrets()) == 0 })
 	if profile.MoreWithLogin() && (logIn || e.inOwnCloud(host)) {
 		return profile.LoginLimit
@@ -209,7 +211,7 @@ func (e *exam) onlyChecksImage(f failure) bool {
 func (e *exam) mayExceed(host string, limit rateLimit) bool {
 	var units int64
 	for _, p := range e.waveOf(host, e.throttledBy(host)).pods {
-		units += int64(len(view.Where(e.pullsOf(p), func(pull inspect.Pull) bool { return pull.Host == host })))
+		units += int64(len(lists.Filter(e.pullsOf(p), func(pull inspect.Pull) bool { return pull.Host == host })))
 	}
 	if limit.Unit != registries.Pulls {
 		units *= RequestsPerPull
@@ -219,7 +221,7 @@ func (e *exam) mayExceed(host string, limit rateLimit) bool {
 
 // addDeclarations adds a fix for each limit that Pace cannot read from its registry, but whose number is known.
 func (e remedies) addDeclarations(list *fixList) {
-	for _, f := range view.Where(e.findings, e.limitsPace) {
+	for _, f := range lists.Filter(e.findings, e.limitsPace) {
 		budget, limit, ok := e.declaration(f.Registry)
 		if !ok {
 			continue
@@ -228,7 +230,7 @@ func (e remedies) addDeclarations(list *fixList) {
 		if limit.basis == stated {
 			title += " (repeat --limit with --fix)"
 		}
-		change := view.Each(strings.SplitAfter(declare.Caution(f.Registry), ". "), func(sentence string) string { return "# " + strings.TrimSpace(sentence) })
+		change := lists.Map(strings.SplitAfter(declare.Caution(f.Registry), ". "), func(sentence string) string { return "# " + strings.TrimSpace(sentence) })
 		if limit.basis == measured {
 			change = append(change, "# Pace measured this rate from throttled pulls, so the real limit may differ.")
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -68,7 +69,7 @@ func (e *exam) indexUnreadyAgents() map[string][]*corev1.Pod {
 func (e *exam) unreadyAgentFacts(failures []failure) []view.Fact {
 	agents := sets.New[workload.Owner]()
 	for node := range nodesOf(failures) {
-		agents.Insert(view.Each(e.unreadyAgents()[node], workload.OwnerOf)...)
+		agents.Insert(lists.Map(e.unreadyAgents()[node], workload.OwnerOf)...)
 	}
 	return optionalFact("not Ready there", firstThree(workloadNames(agents)), Pods)
 }

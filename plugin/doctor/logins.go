@@ -9,6 +9,8 @@ import (
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/pacer/text/prose"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -16,7 +18,7 @@ import (
 func (e checks) checkLogins() {
 	e.checkUnusedSecrets()
 	e.checkMissingSecrets()
-	if list := view.Where(e.failures, e.lostItsLogin); len(list) > 0 {
+	if list := lists.Filter(e.failures, e.lostItsLogin); len(list) > 0 {
 		f := view.Finding{Severity: fail, Registry: list[0].host, Facts: secretFacts(list),
 			// The login is not just wrong: then the registry would answer 401. The kubelet sent none, which it does only if
 			// no secret is for the registry. Source: kubelet 1.37, PullImage in pkg/kubelet/kuberuntime.
@@ -54,8 +56,8 @@ func (e checks) checkUnusedSecrets() {
 		f.Objects = append(f.Objects, s.Namespace+"/"+s.Name)
 		spaces.Insert(s.Namespace)
 	}
-	f.Pods = view.Sum(sets.List(spaces), func(space string) int { return len(bare[space]) })
-	f.Namespaces, f.Text = len(spaces), fmt.Sprintf("no pod or ServiceAccount uses pull secret %s, and %s in the same namespace %s anonymously", firstThree(f.Objects), view.Noun(f.Pods, "pod"), view.ByCount(f.Pods, "pulls", "pull"))
+	f.Pods = lists.Sum(sets.List(spaces), func(space string) int { return len(bare[space]) })
+	f.Namespaces, f.Text = len(spaces), fmt.Sprintf("no pod or ServiceAccount uses pull secret %s, and %s in the same namespace %s anonymously", firstThree(f.Objects), prose.Plural(f.Pods, "pod"), prose.ByCount(f.Pods, "pulls", "pull"))
 	if i := slices.IndexFunc(e.failures, func(x failure) bool { return x.Class == feedback.Throttled && spaces.Has(x.namespace) }); i >= 0 {
 		f.Severity, f.Registry = fail, e.failures[i].host
 	}
@@ -90,7 +92,7 @@ func (e *exam) unusedSecrets() (secrets []Secret, bare map[string][]*corev1.Pod)
 }
 
 func namedBy(namespace string, refs []corev1.LocalObjectReference) []Secret {
-	return view.Each(refs, func(ref corev1.LocalObjectReference) Secret { return Secret{namespace, ref.Name} })
+	return lists.Map(refs, func(ref corev1.LocalObjectReference) Secret { return Secret{namespace, ref.Name} })
 }
 
 // missingSecrets returns the pull secrets that pods name but that do not exist, with the number of these pods.
@@ -120,14 +122,14 @@ func (e checks) checkMissingSecrets() {
 	}
 	if f.Pods > 0 {
 		f.Namespaces, f.Objects = len(spaces), sets.List(names)
-		f.Text = fmt.Sprintf("pull secret %s does not exist, or has the wrong type, so kubelets pull anonymously for %s", firstThree(f.Objects), view.Noun(f.Pods, "pod"))
+		f.Text = fmt.Sprintf("pull secret %s does not exist, or has the wrong type, so kubelets pull anonymously for %s", firstThree(f.Objects), prose.Plural(f.Pods, "pod"))
 		e.addWarning(f)
 	}
 }
 
 func secretFacts(failures []failure) []view.Fact {
 	named := map[string]int{}
-	for _, f := range view.Where(failures, failure.takesPullSecrets) {
+	for _, f := range lists.Filter(failures, failure.takesPullSecrets) {
 		secrets := f.secrets()
 		if f.named != nil && len(secrets) == 0 {
 			named["none"]++

@@ -8,6 +8,7 @@ import (
 
 	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/plugin/internal/copies"
 	"github.com/pullpace/pace/plugin/view"
 )
@@ -40,10 +41,10 @@ func (e checks) checkLostImages() {
 		facts = append(facts, optionalFact("image", image.Summary, Budgets)...)
 	}
 	if more := len(facts) - maxLostFacts; more > 0 {
-		facts = append(facts[:maxLostFacts], optionalFact("more", view.Noun(more, "more image")+"; -o json lists all", Budgets)...)
+		facts = append(facts[:maxLostFacts], optionalFact("more", prose.Plural(more, "more image")+"; -o json lists all", Budgets)...)
 	}
 	e.addWarning(view.Finding{
-		Text:      view.Noun(len(lost), "image") + " can no longer be pulled, so " + firstThree(sets.List(workloads)) + " cannot start on a new node",
+		Text:      prose.Plural(len(lost), "image") + " can no longer be pulled, so " + firstThree(sets.List(workloads)) + " cannot start on a new node",
 		Workloads: len(workloads), Namespaces: len(namespaces), Objects: sets.List(workloads), Facts: facts,
 		Fix: "push each image again, restore access to it, or give its workloads another image. Until then, keep the nodes that have a copy",
 	})

@@ -15,7 +15,9 @@ import (
 	"github.com/pullpace/pace/internal/spegel"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/quota"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/plugin/internal/mirror"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -55,7 +57,7 @@ func (e checks) checkMirrors() {
 		}
 	}
 	unasked := e.pullsPastSpegel()
-	hosts := sets.KeySet(unasked).Insert(view.Each(e.failures, func(f failure) string { return f.host })...)
+	hosts := sets.KeySet(unasked).Insert(lists.Map(e.failures, func(f failure) string { return f.host })...)
 	for _, b := range e.Budgets {
 		hosts.Insert(inspect.Host(b.Spec.Registry))
 	}
@@ -82,7 +84,7 @@ func (e checks) checkMirror(m mirror.Mirror, unasked []affectedPod) {
 		f.Severity = fail
 		f.Text = fmt.Sprintf("%s %s, but did not serve an image that other nodes have, so pulls went to %s", m.Kind, state, m.Registry)
 		f.Facts = optionalFact("image", fmt.Sprintf("%s is on %s", unserved[0].image, firstThree(sets.List(e.holders(unserved[0].image)))), Nodes)
-		affected = append(affected, view.Each(unserved, func(x failure) affectedPod { return x.affectedPod })...)
+		affected = append(affected, lists.Map(unserved, func(x failure) affectedPod { return x.affectedPod })...)
 	case len(unasked) > 0:
 		f.Text = "Spegel runs, but some nodes pulled from " + m.Registry + " without ever asking it"
 	case measured && charge >= bypassedCharge:
@@ -91,9 +93,9 @@ func (e checks) checkMirror(m mirror.Mirror, unasked []affectedPod) {
 		return
 	}
 	countReach(&f, affected)
-	nodes := sets.New(view.Each(affected, func(p affectedPod) string { return p.node })...)
+	nodes := sets.New(lists.Map(affected, func(p affectedPod) string { return p.node })...)
 	f.Objects = sets.List(nodes)
-	f.Facts = slices.Concat(optionalFact("nodes", view.Few(f.Objects, 10), Pods), f.Facts, e.agentFacts(m, f.Objects))
+	f.Facts = slices.Concat(optionalFact("nodes", prose.Few(f.Objects, 10), Pods), f.Facts, e.agentFacts(m, f.Objects))
 	f.Fix = "check the container runtime's mirror settings, and the mirror's log. `" + mirrorTest(m.Registry) + "` tests each node"
 	for i, other := range e.findings {
 		if other.Check == CheckThrottled && other.Registry == m.Registry {
@@ -131,7 +133,7 @@ func (e *exam) mirroredCharge(host string) (pulls int, mean float64) {
 // unservedFailures returns the pulls that failed at the registry although another node already had the image.
 func (e *exam) unservedFailures(m mirror.Mirror) []failure {
 	since := remembering(e.sharedSince)
-	return view.Where(e.failures, func(f failure) bool {
+	return lists.Filter(e.failures, func(f failure) bool {
 		if f.host != m.Registry || !f.ongoing || !isOutage(f.Class) || f.Mirrored || f.ofSandbox() || skipsMirror(f.image) {
 			return false
 		}
@@ -243,13 +245,13 @@ func (u mirrorUse) whyUnknown() string {
 
 // nodesOf returns the nodes that bypass a mirror, or all if the evidence does not name them.
 func (b bypass) nodesOf(all []corev1.Node) []corev1.Node {
-	return view.Where(all, func(n corev1.Node) bool { return len(b.nodes) == 0 || b.nodes.Has(n.Name) })
+	return lists.Filter(all, func(n corev1.Node) bool { return len(b.nodes) == 0 || b.nodes.Has(n.Name) })
 }
 
 // repair returns the fix for a mirror that some nodes bypass.
 func (b bypass) repair(nodes []corev1.Node) (title string, change []string) {
 	if len(b.nodes) > 0 {
-		change = []string{comment("These nodes bypass the mirror: %s", view.Few(sets.List(b.nodes), maxPatches))}
+		change = []string{comment("These nodes bypass the mirror: %s", prose.Few(sets.List(b.nodes), maxPatches))}
 	}
 	return fmt.Sprintf("make the nodes pull from %s through %s", b.Registry, b.Kind), append(change, mirrorSettings(b.Mirror, nodes)...)
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/pullpace/pace/internal/imagelist"
 	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/core/quota"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -28,7 +29,7 @@ func (e checks) checkPrunedCaches() {
 	f := view.Finding{Severity: warn, Now: len(full) > 0,
 		Fix: "use larger disks, a higher imageGCHighThresholdPercent, or fewer images per node"}
 	if f.Now {
-		f.Facts = optionalFact("disk pressure", view.Noun(len(full), "node")+" now", Nodes)
+		f.Facts = optionalFact("disk pressure", prose.Plural(len(full), "node")+" now", Nodes)
 	}
 	nodes, reasons := sets.New(full...), map[string]int{}
 	for i := range e.Events {
@@ -42,7 +43,7 @@ func (e checks) checkPrunedCaches() {
 	if len(nodes) > 0 {
 		f.Facts = append(f.Facts, optionalFact("events", frequencies(reasons), Events)...)
 		f.Nodes, f.Objects = len(nodes), sets.List(nodes)
-		f.Text = fmt.Sprintf("image garbage collection is running or imminent on %s, so deleted images will have to be pulled again", view.Noun(len(nodes), "node"))
+		f.Text = fmt.Sprintf("image garbage collection is running or imminent on %s, so deleted images will have to be pulled again", prose.Plural(len(nodes), "node"))
 		e.addFinding(f)
 	}
 }
@@ -70,7 +71,7 @@ func (e checks) checkShortImageLists() {
 	})
 	if len(nodes) > 0 {
 		e.addWarning(view.Finding{Nodes: len(nodes), Objects: nodes,
-			Text: fmt.Sprintf("the kubelet reports only its %d largest images on %s, so Pace can only estimate how many pulls are needed", longest, view.Noun(len(nodes), "node")),
+			Text: fmt.Sprintf("the kubelet reports only its %d largest images on %s, so Pace can only estimate how many pulls are needed", longest, prose.Plural(len(nodes), "node")),
 			Fix:  "set nodeStatusMaxImages to -1 in the kubelet configuration"})
 	}
 }
@@ -81,7 +82,7 @@ func (e checks) checkCostlyRuntimes() {
 	versions := e.countNodes(sets.New(nodes...), func(n *corev1.Node) string { return n.Status.NodeInfo.ContainerRuntimeVersion })
 	if len(nodes) > 0 {
 		e.addWarning(view.Finding{Nodes: len(nodes), Objects: nodes,
-			Text:  fmt.Sprintf("CRI-O 1.33.0 - 1.33.3 on %s requests up to 4 manifests per pull. With imagePullPolicy Always, CRI-O requests them even if the node already has the image", view.Noun(len(nodes), "node")),
+			Text:  fmt.Sprintf("CRI-O 1.33.0 - 1.33.3 on %s requests up to 4 manifests per pull. With imagePullPolicy Always, CRI-O requests them even if the node already has the image", prose.Plural(len(nodes), "node")),
 			Facts: optionalFact("runtimes", frequencies(versions), Nodes), Fix: "update CRI-O to 1.33.4 or later"})
 	}
 }

@@ -13,7 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/pullpace/pace/pacer/core/feedback"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/plugin/lists"
 )
 
 // A registry or a cache may run in the cluster that pulls from it. This file finds the pods behind its address.
@@ -160,7 +160,7 @@ func listensAt(s *corev1.Service, at endpoint) bool {
 func (e *exam) ingressBackend(at endpoint) (service podKey) {
 	longest := -1
 	for _, ingress := range e.Ingresses {
-		rules := view.Where(ingress.Spec.Rules, func(r networkingv1.IngressRule) bool { return r.Host == at.name && r.HTTP != nil })
+		rules := lists.Filter(ingress.Spec.Rules, func(r networkingv1.IngressRule) bool { return r.Host == at.name && r.HTTP != nil })
 		for _, rule := range rules {
 			for _, p := range rule.HTTP.Paths {
 				if strings.HasPrefix("/v2/", p.Path) && len(p.Path) > longest && p.Backend.Service != nil {

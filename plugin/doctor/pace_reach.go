@@ -16,6 +16,7 @@ import (
 	"github.com/pullpace/pace/internal/registries"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -71,7 +72,7 @@ func (e *exam) indexDeployments() map[workload.Owner]*appsv1.Deployment {
 // helpedByPace returns the throttled pulls of a registry that Pace could have prevented.
 func (e *exam) helpedByPace(host string) []failure {
 	rules := enforcingRules(host)
-	return view.Where(e.failures, func(f failure) bool {
+	return lists.Filter(e.failures, func(f failure) bool {
 		switch {
 		case f.host != host || f.Class != feedback.Throttled || f.ofSandbox():
 			return false
@@ -129,7 +130,7 @@ func (e *exam) isOnlyPullThrottled(host string) bool {
 // paceTitle names the fix, and says if it leaves some throttled pods as they are.
 func (e *exam) paceTitle(host string) string {
 	var all, helped view.Finding
-	setReach(&all, view.Where(e.failures, func(f failure) bool { return f.host == host && f.Class == feedback.Throttled }))
+	setReach(&all, lists.Filter(e.failures, func(f failure) bool { return f.host == host && f.Class == feedback.Throttled }))
 	setReach(&helped, e.helped(host))
 	if helped.Pods < all.Pods {
 		return fmt.Sprintf("let Pace hold or place pods that pull from %s, which helps only %d of the %d throttled pods", host, helped.Pods, all.Pods)

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -67,7 +68,7 @@ func TestOnlyFixesOfTheReplayedRegistryAreTried(t *testing.T) {
 	own := slices.IndexFunc(d.Fixes, func(f view.Fix) bool { return f.Kind == Mirror && f.Registry == "docker.io" }) + 1
 	d.Fixes = append(d.Fixes, other)
 	_, runs := Replay(b.Snapshot, Scope{}, d, &Limit{Pulls: 1, Window: 3600e9})
-	tried := view.Each(runs, func(r Run) int { return r.Fix })
+	tried := lists.Map(runs, func(r Run) int { return r.Fix })
 	if own == 0 || !slices.Contains(tried, own) || slices.Contains(tried, other.Number) {
 		t.Errorf("fixes %v are tried, want %d and not %d", tried, own, other.Number)
 	}

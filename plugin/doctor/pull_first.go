@@ -16,7 +16,9 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/plugin/cluster"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -63,7 +65,7 @@ func (e checks) checkFailingReplacements() {
 	}
 	countReach(&f, kept)
 	owner := kept[0].owner
-	f.Text = fmt.Sprintf("Pace keeps %s of %s running %s, because %s", view.Noun(f.Pods, "old pod"), firstThree(f.Objects), until, cause)
+	f.Text = fmt.Sprintf("Pace keeps %s of %s running %s, because %s", prose.Plural(f.Pods, "old pod"), firstThree(f.Objects), until, cause)
 	f.Fix = fix + ". To see the error and how to override the hold, run `" +
 		shell.Command("kubectl pace explain %s -n %s", cluster.Target{Kind: cluster.Kind(owner.Kind), Name: owner.Name}, owner.Namespace) + "`"
 	e.addWarning(f)
@@ -113,7 +115,7 @@ func (e *exam) rolledOut() []client.Object {
 	for i := range e.DaemonSets {
 		all = append(all, &e.DaemonSets[i])
 	}
-	return view.Where(all, func(w client.Object) bool { return e.scope.wholeCluster() || e.scope.Owner == ownerFor(w) })
+	return lists.Filter(all, func(w client.Object) bool { return e.scope.wholeCluster() || e.scope.Owner == ownerFor(w) })
 }
 
 func ownerFor(w client.Object) workload.Owner {
@@ -142,7 +144,7 @@ func (e checks) checkPullFirstAnnotations() {
 	}
 	if f.Workloads = len(f.Objects); f.Workloads > 0 {
 		f.Facts = f.Facts[:min(len(f.Facts), 3)]
-		f.Text = fmt.Sprintf("Pace ignores the annotation %s of %s, so the setting of the PacePolicy applies", key, view.Noun(f.Workloads, "workload"))
+		f.Text = fmt.Sprintf("Pace ignores the annotation %s of %s, so the setting of the PacePolicy applies", key, prose.Plural(f.Workloads, "workload"))
 		e.addWarning(f)
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -80,7 +81,7 @@ func TestWorkloadsThatPullFirstWouldProtect(t *testing.T) {
 				{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "legacy"}, Spec: appsv1.DeploymentSpec{Strategy: appsv1.DeploymentStrategy{Type: appsv1.RecreateDeploymentStrategyType}}},
 			}
 			d := Diagnose(b.Snapshot, Scope{}, nil)
-			got := slices.Concat(view.Each(d.Unprotected, func(u view.UnprotectedWorkloads) []string { return u.Objects })...)
+			got := slices.Concat(lists.Map(d.Unprotected, func(u view.UnprotectedWorkloads) []string { return u.Objects })...)
 			if diff := cmp.Diff(tc.want, got); diff != "" || d.Verdict != Healthy {
 				t.Errorf("verdict %s, unprotected (-want +got):\n%s", d.Verdict, diff)
 			}

@@ -13,7 +13,7 @@ import (
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/kube/pulled"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/plugin/lists"
 )
 
 const (
@@ -146,8 +146,8 @@ func comparableDownloads(pulls []timedPull) [][]timedPull {
 		image     core.Image
 		onNewNode bool
 	}
-	downloads := view.Each(slices.Sorted(maps.Values(longest)), func(i int) timedPull { return pulls[i] })
-	return groupPulls(view.Where(downloads, timedPull.downloaded), func(p timedPull) kind { return kind{p.image, p.onNewNode} })
+	downloads := lists.Map(slices.Sorted(maps.Values(longest)), func(i int) timedPull { return pulls[i] })
+	return groupPulls(lists.Filter(downloads, timedPull.downloaded), func(p timedPull) kind { return kind{p.image, p.onNewNode} })
 }
 
 // groupsByImage joins the downloads of each image on new and on old nodes.
@@ -225,7 +225,7 @@ func (l load) between(from, to time.Time) float64 {
 
 // median returns the middle figure of some pulls, of which there must be at least one.
 func median[N cmp.Ordered](pulls []timedPull, figure func(timedPull) N) N {
-	figures := view.Each(pulls, figure)
+	figures := lists.Map(pulls, figure)
 	slices.Sort(figures)
 	return figures[len(figures)/2]
 }

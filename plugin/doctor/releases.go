@@ -12,6 +12,7 @@ import (
 	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/plugin/cluster"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -31,7 +32,7 @@ func (e *exam) downInScope() []view.Down {
 			serving.Insert(key)
 		}
 	}
-	return view.Where(e.Down, func(d view.Down) bool {
+	return lists.Filter(e.Down, func(d view.Down) bool {
 		key := podKey{d.Namespace, d.Workload}
 		return asked.Has(key) && (d.Nodes > 0 || !serving.Has(key))
 	})

@@ -17,6 +17,7 @@ import (
 	"github.com/pullpace/pace/internal/registries"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/plugin/internal/draft"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate/scenario"
 )
@@ -93,12 +94,12 @@ func Replay(s *Snapshot, scope Scope, d view.Diagnosis, given *Limit) (view.Diag
 				continue
 			}
 			secrets, _ := e.unusedSecrets()
-			add(f.Number, world.draft(remedy{loggedIn: sets.New(view.Each(secrets, func(s Secret) string { return s.Namespace })...)}))
-			r.Assumed = view.AppendNew(r.Assumed, world.loginAssumption())
+			add(f.Number, world.draft(remedy{loggedIn: sets.New(lists.Map(secrets, func(s Secret) string { return s.Namespace })...)}))
+			r.Assumed = lists.AppendNew(r.Assumed, world.loginAssumption())
 		case MakeSecret:
 			if world.loginLimit != world.limit {
-				add(f.Number, world.draft(remedy{loggedIn: sets.New(view.Each(e.needCredentials(), func(f failure) string { return f.namespace })...)}))
-				r.Assumed = view.AppendNew(r.Assumed, world.loginAssumption())
+				add(f.Number, world.draft(remedy{loggedIn: sets.New(lists.Map(e.needCredentials(), func(f failure) string { return f.namespace })...)}))
+				r.Assumed = lists.AppendNew(r.Assumed, world.loginAssumption())
 			}
 		case Pin:
 			if limit.Unit == registries.Requests && !warm { // on empty nodes, the fix would look useless

@@ -20,6 +20,7 @@ import (
 	"github.com/pullpace/pace/pacer/wording"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/mirror"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -32,7 +33,7 @@ func GuardOfPool(s *Snapshot, pool cluster.Pool) *view.ScaleUpGuard {
 	}
 	// A NodePool may have no node yet, and its nodes need not show all that it allows.
 	adds := s.Additions
-	adds.NodePools = view.Where(adds.NodePools, func(t inspect.NodeTemplate) bool { return t.Labels[inspect.LabelNodePool] == pool.Name })
+	adds.NodePools = lists.Filter(adds.NodePools, func(t inspect.NodeTemplate) bool { return t.Labels[inspect.LabelNodePool] == pool.Name })
 	return e.guardOf(adds, func(_ growingWorkload, growth *engine.Growth) bool { return growth != nil && growth.Announced })
 }
 
@@ -73,7 +74,7 @@ func (e *exam) guardOf(adds estimate.Additions, mayGrow func(growingWorkload, *e
 		Namespaces: e.Namespaces,
 		Rules:      rules,
 		Now:        e.Now,
-		Workloads:  view.Each(workloads, func(w growingWorkload) tracking.GrowingWorkload { return w.next }),
+		Workloads:  lists.Map(workloads, func(w growingWorkload) tracking.GrowingWorkload { return w.next }),
 	})
 	result := &view.ScaleUpGuard{}
 	byReason := map[engine.UnguardedReason][]string{}
@@ -125,7 +126,7 @@ func (e *exam) workloadsThatPull(rules *ruleset.Rules, budgets sets.Set[string])
 	for _, namespace := range e.Namespaces {
 		labelsOf[namespace.Name] = namespace.Labels
 	}
-	return view.Where(e.growingWorkloads(), func(w growingWorkload) bool {
+	return lists.Filter(e.growingWorkloads(), func(w growingWorkload) bool {
 		labels, isOptedIn := labelsOf[w.owner.Namespace]
 		return isOptedIn && slices.ContainsFunc(rules.Budgeted(w.spec, labels), func(b ruleset.Budgeted) bool { return budgets.Has(b.Budget) })
 	})
@@ -169,7 +170,7 @@ func explainUnguarded(byReason map[engine.UnguardedReason][]string) []view.Ungua
 	reasons := slices.SortedFunc(maps.Keys(byReason), func(a, b engine.UnguardedReason) int {
 		return cmp.Or(cmp.Compare(isByDesign(a), isByDesign(b)), cmp.Compare(len(byReason[b]), len(byReason[a])), cmp.Compare(a, b))
 	})
-	return view.Each(reasons, func(reason engine.UnguardedReason) view.UnguardedWorkloads {
+	return lists.Map(reasons, func(reason engine.UnguardedReason) view.UnguardedWorkloads {
 		names := byReason[reason]
 		text := wording.Unguarded(reason)
 		return view.UnguardedWorkloads{

@@ -14,7 +14,7 @@ import (
 	"github.com/pullpace/pace/internal/registries"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/feedback"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/plugin/lists"
 )
 
 // A chart often gives a pull secret to its Deployment and forgets the Job with the same image. This file finds that Secret.
@@ -34,7 +34,7 @@ func (u secretUser) usableBy(f failure) bool {
 func (u secretUser) names() []string { return secretNames(u.secrets) }
 
 func secretNames(secrets []Secret) []string {
-	return view.Each(secrets, func(s Secret) string { return s.Name })
+	return lists.Map(secrets, func(s Secret) string { return s.Name })
 }
 
 // findSecretUsers returns who has got images of a repository with pull secrets. It leaves out the Secrets that are gone, and those
@@ -56,7 +56,7 @@ func (e *exam) findSecretUsers(repository string) []secretUser {
 			return nil
 		}
 		for _, p := range pods {
-			secrets := view.Where(namedBy(p.Namespace, p.Spec.ImagePullSecrets), func(s Secret) bool {
+			secrets := lists.Filter(namedBy(p.Namespace, p.Spec.ImagePullSecrets), func(s Secret) bool {
 				return safe(s.Name) && !denied.Has(s) && (existing.Has(s) || !e.wasRead(Secrets))
 			})
 			if len(secrets) > 0 {
@@ -65,13 +65,13 @@ func (e *exam) findSecretUsers(repository string) []secretUser {
 			}
 		}
 	}
-	return view.Each(slices.Sorted(maps.Keys(users)), func(key string) secretUser { return users[key] })
+	return lists.Map(slices.Sorted(maps.Keys(users)), func(key string) secretUser { return users[key] })
 }
 
 // needsNoSecret reports whether one of the pods that got an image had to pull it without a pull secret. The Secrets of the others may
 // then be for other registries. A pod that shares its node with one of those may only have used that pod's copy.
 func needsNoSecret(pods []*corev1.Pod) bool {
-	withSecret := nodesUnder(view.Where(pods, func(p *corev1.Pod) bool { return len(p.Spec.ImagePullSecrets) > 0 }))
+	withSecret := nodesUnder(lists.Filter(pods, func(p *corev1.Pod) bool { return len(p.Spec.ImagePullSecrets) > 0 }))
 	return len(withSecret) > 0 && slices.ContainsFunc(pods, func(p *corev1.Pod) bool { return !withSecret.Has(p.Spec.NodeName) })
 }
 
@@ -109,7 +109,7 @@ func (e *exam) judgeSecretNextDoor(f failure, fault feedback.Fault) feedback.Fau
 	if user.image != f.image {
 		image = "another version of the image"
 	}
-	secrets := view.Each(user.secrets, func(s Secret) string { return s.Namespace + "/" + s.Name })
+	secrets := lists.Map(user.secrets, func(s Secret) string { return s.Namespace + "/" + s.Name })
 	fault.Part = feedback.AtLogin
 	fault.Cause = "the failing pods of " + workloadName(f.owner) + " " + lacks + ", while " + workloadName(user.owner) + " runs " + image + " with " + firstThree(secrets)
 	fault.Remedy = "pods can only use Secrets of their own namespace, so create a pull secret in " + f.namespace + ". The owner of " + firstThree(secrets) + " may have the credentials"
@@ -163,16 +163,16 @@ func (e *exam) canUseSecretNextDoor(f failure) bool {
 // workloads too.
 func (e remedies) addSecretsNextDoor(list *fixList) {
 	byHost := map[string][]failure{}
-	for _, f := range view.Where(e.failures, e.canUseSecretNextDoor) {
+	for _, f := range lists.Filter(e.failures, e.canUseSecretNextDoor) {
 		byHost[f.host] = append(byHost[f.host], f)
 	}
 	for _, host := range slices.Sorted(maps.Keys(byHost)) {
 		var names, steps []string
 		for _, f := range byHost[host] {
 			user := e.secretsNextDoor(f)
-			names = view.AppendNew(names, user.names()...)
+			names = lists.AppendNew(names, user.names()...)
 			if len(steps) < maxPatches {
-				steps = view.AppendNew(steps, e.useSecretsOf(user, f))
+				steps = lists.AppendNew(steps, e.useSecretsOf(user, f))
 			}
 		}
 		list.add(UseSecret, host, "give the failing workloads the existing pull secret "+firstThree(names), steps...)
@@ -182,7 +182,7 @@ func (e remedies) addSecretsNextDoor(list *fixList) {
 // useSecretsOf returns the commands that give a failing workload the pull secrets of another, or a comment if there are none.
 func (e remedies) useSecretsOf(user secretUser, f failure) string {
 	// The patch repeats the pod's secrets, because a pod that names any no longer inherits those of its ServiceAccount.
-	names := view.AppendNew(secretNames(f.secrets()), user.names()...)
+	names := lists.AppendNew(secretNames(f.secrets()), user.names()...)
 	var commands []string
 	if !e.successorsHave(f, user.secrets) {
 		patch := patchTemplate(f.owner, `"imagePullSecrets":[`+joinEach(`{"name":%q}`, names)+"]")

@@ -10,6 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/pullpace/pace/pacer/core/quota"
+	"github.com/pullpace/pace/pacer/text/prose"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -34,7 +36,7 @@ const (
 
 // addSlow adds a warning about some slow pulls.
 func (e checks) addSlow(f view.Finding, pulls []timedPull) {
-	countReach(&f, view.Each(pulls, func(p timedPull) affectedPod { return p.affectedPod }))
+	countReach(&f, lists.Map(pulls, func(p timedPull) affectedPod { return p.affectedPod }))
 	for _, p := range pulls {
 		f.From = quota.Earlier(f.From, p.began.Add(-p.queued))
 		f.To = quota.Later(f.To, p.ended)
@@ -46,11 +48,11 @@ func (e checks) addSlow(f view.Finding, pulls []timedPull) {
 }
 
 func pullsInScope(pulls []timedPull) []timedPull {
-	return view.Where(pulls, func(p timedPull) bool { return p.inScope })
+	return lists.Filter(pulls, func(p timedPull) bool { return p.inScope })
 }
 
 func nodesOfPulls(pulls []timedPull) []string {
-	return sets.List(sets.New(view.Each(pulls, nodeOfPull)...))
+	return sets.List(sets.New(lists.Map(pulls, nodeOfPull)...))
 }
 
 func pullFact(name, format string, args ...any) view.Fact {
@@ -59,10 +61,12 @@ func pullFact(name, format string, args ...any) view.Fact {
 
 // largestImages names the largest images among the downloads that shared a link.
 func largestImages(groups [][]timedPull, onLink func(timedPull) bool) []view.Fact {
-	sized := view.Where(slices.Concat(groups...), func(p timedPull) bool { return p.bytes > 0 && onLink(p) })
+	sized := lists.Filter(slices.Concat(groups...), func(p timedPull) bool { return p.bytes > 0 && onLink(p) })
 	images := groupPulls(sized, imageOfPull)
 	slices.SortStableFunc(images, func(a, b []timedPull) int { return cmp.Compare(b[0].bytes, a[0].bytes) })
-	names := view.Each(images, func(pulls []timedPull) string { return imageAndSize(pulls[0]) + " on " + view.Noun(len(pulls), "node") })
+	names := lists.Map(images, func(pulls []timedPull) string {
+		return imageAndSize(pulls[0]) + " on " + prose.Plural(len(pulls), "node")
+	})
 	return optionalFact("largest images", firstThree(names), Events)
 }
 

@@ -9,6 +9,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/pullpace/pace/pacer/text/prose"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -42,7 +44,7 @@ func (l lag) crowded() bool {
 func peersOf(group []timedPull, i int) []timedPull {
 	p := group[i]
 	end, _ := slices.BinarySearchFunc(group, p.began.Add(sameStart), func(q timedPull, t time.Time) int { return q.began.Compare(t) })
-	return view.Where(group[max(end-maxPeers, 0):end], func(q timedPull) bool {
+	return lists.Filter(group[max(end-maxPeers, 0):end], func(q timedPull) bool {
 		return q.node != p.node && 2*overlapOf(q) >= overlapOf(p)
 	})
 }
@@ -79,7 +81,7 @@ func lagsOfSlowNodes(groups [][]timedPull) []lag {
 func lagsOfCrowdedNodes(groups [][]timedPull) []lag {
 	var lags []lag
 	for _, group := range groups {
-		alone := view.Where(group, func(p timedPull) bool { return parallelOf(p) <= 1 })
+		alone := lists.Filter(group, func(p timedPull) bool { return parallelOf(p) <= 1 })
 		alone = alone[:min(len(alone), maxPeers)]
 		for _, p := range group {
 			if l, slow := lagOf(p, alone); slow && l.crowded() {
@@ -140,7 +142,7 @@ func (e checks) checkSlowNodes() {
 	}
 	if len(others) > 0 {
 		f, pulls := slowNodeFinding(others, groups)
-		f.Fix = "cordon the slow " + view.ByCount(len(nodesOfPulls(pulls)), "node, then check its", "nodes, then check their") + " disk, CPU and network"
+		f.Fix = "cordon the slow " + prose.ByCount(len(nodesOfPulls(pulls)), "node, then check its", "nodes, then check their") + " disk, CPU and network"
 		e.addSlow(f, pulls)
 	}
 	if len(crowded) > 0 {
@@ -154,16 +156,16 @@ func (e checks) checkSlowNodes() {
 }
 
 func slowNodeFinding(lags []lag, groups [][]timedPull) (view.Finding, []timedPull) {
-	pulls := view.Each(lags, func(l lag) timedPull { return l.timedPull })
+	pulls := lists.Map(lags, func(l lag) timedPull { return l.timedPull })
 	worst := slices.MaxFunc(lags, func(a, b lag) int { return cmp.Compare(a.took(), b.took()) })
 	nodes := nodesOfPulls(pulls)
 	f := view.Finding{
-		Text: fmt.Sprintf("pulls take much longer on %s than on the others", view.Noun(len(nodes), "node")),
+		Text: fmt.Sprintf("pulls take much longer on %s than on the others", prose.Plural(len(nodes), "node")),
 		Facts: []view.Fact{
 			pullFact("where", "on %s", firstThree(nodes)),
 			pullFact("image", "%s", imageAndSize(worst.timedPull)),
 			pullFact("slowest pull", "%s on %s", rounded(worst.took()), worst.node),
-			pullFact("elsewhere", "%s (median of %s)", rounded(worst.usual), view.Noun(worst.peers, "node")),
+			pullFact("elsewhere", "%s (median of %s)", rounded(worst.usual), prose.Plural(worst.peers, "node")),
 		},
 	}
 	if w := worst.witness; w != nil {

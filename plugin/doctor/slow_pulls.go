@@ -9,6 +9,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/pullpace/pace/pacer/text/prose"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -43,15 +45,15 @@ func filledCache(p timedPull, sameImage []timedPull) bool {
 // checkLongPulls reports, for each registry, the long pulls whose cause no comparison has found.
 func (e checks) checkLongPulls() {
 	downloads := groupsByImage(e.downloads())
-	long := view.Where(pullsInScope(slices.Concat(e.timedPulls(), e.runningPulls())), func(p timedPull) bool {
+	long := lists.Filter(pullsInScope(slices.Concat(e.timedPulls(), e.runningPulls())), func(p timedPull) bool {
 		awaited := !strings.HasPrefix(p.pod, prePullPrefix)
 		slow := p.isLong() || e.slowPaths.Has(p.imageOnNode()) && p.took() >= slowFrom
 		return slow && p.behind == nil && awaited && !e.explained.Has(p.imageOnNode()) && !filledCache(p, downloads[p.image])
 	})
 	for _, ofRegistry := range groupPulls(long, func(p timedPull) string { return p.host }) {
 		worst := longestOf(ofRegistry)
-		ofImage := view.Where(ofRegistry, func(p timedPull) bool { return p.image == worst.image })
-		faster := view.Where(downloads[worst.image], func(p timedPull) bool { return slowFactor*p.took() <= worst.took() })
+		ofImage := lists.Filter(ofRegistry, func(p timedPull) bool { return p.image == worst.image })
+		faster := lists.Filter(downloads[worst.image], func(p timedPull) bool { return slowFactor*p.took() <= worst.took() })
 		cause := e.causeOfLongPulls(ofImage, faster)
 		f := view.Finding{Registry: worst.host, Text: describeLongPulls(ofImage), Fix: cause.fix}
 		f.Facts = append(longPullFacts(ofRegistry, faster), pullFact("likely cause", "%s", cause.text))
@@ -80,7 +82,7 @@ func describeLongPulls(pulls []timedPull) string {
 	verb := "took"
 	if worst.running {
 		verb = "has not finished after"
-		pulls = view.Where(pulls, func(p timedPull) bool { return p.running })
+		pulls = lists.Filter(pulls, func(p timedPull) bool { return p.running })
 	}
 	if slices.ContainsFunc(pulls, func(p timedPull) bool { return rounded(p.took()) < rounded(worst.took()) }) {
 		verb += " up to"
@@ -89,7 +91,7 @@ func describeLongPulls(pulls []timedPull) string {
 	if onNewNodesOnly(pulls) {
 		noun = "new node"
 	}
-	return fmt.Sprintf("pulling %s %s %s on %s", worst.image, verb, rounded(worst.took()), view.Noun(len(nodesOfPulls(pulls)), noun))
+	return fmt.Sprintf("pulling %s %s %s on %s", worst.image, verb, rounded(worst.took()), prose.Plural(len(nodesOfPulls(pulls)), noun))
 }
 
 func longPullFacts(pulls, faster []timedPull) []view.Fact {
@@ -101,16 +103,16 @@ func longPullFacts(pulls, faster []timedPull) []view.Fact {
 		slowest += fmt.Sprintf(", at %.1f MB/s", worst.rate()/1e6)
 	}
 	facts := []view.Fact{
-		pullFact("where", "on %s", view.Few(nodesOfPulls(pulls), 10)),
+		pullFact("where", "on %s", prose.Few(nodesOfPulls(pulls), 10)),
 		pullFact("image", "%s", imageAndSize(worst)),
 		pullFact("slowest pull", "%s", slowest),
 	}
 	if len(faster) > 0 {
 		facts = append(facts, pullFact("elsewhere", "%s on %s", rounded(median(faster, timedPull.took)), firstThree(nodesOfPulls(faster))))
 	}
-	others := view.Each(groupPulls(view.Where(pulls, func(p timedPull) bool { return p.image != worst.image }), imageOfPull), longestOf)
+	others := lists.Map(groupPulls(lists.Filter(pulls, func(p timedPull) bool { return p.image != worst.image }), imageOfPull), longestOf)
 	slices.SortStableFunc(others, func(a, b timedPull) int { return cmp.Compare(b.took(), a.took()) })
-	names := view.Each(others, func(p timedPull) string { return fmt.Sprintf("%s (%s)", p.image, rounded(p.took())) })
+	names := lists.Map(others, func(p timedPull) string { return fmt.Sprintf("%s (%s)", p.image, rounded(p.took())) })
 	return append(facts, optionalFact("also slow", firstThree(names), Events)...)
 }
 

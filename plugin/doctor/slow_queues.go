@@ -13,7 +13,9 @@ import (
 
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/quota"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/plugin/cluster"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -70,15 +72,15 @@ func (e *exam) pullsAtOnce(node string) int {
 
 // checkBlockedQueues reports the pulls that wait behind a long one now.
 func (e checks) checkBlockedQueues() {
-	waiting := view.Where(pullsInScope(e.runningPulls()), func(p timedPull) bool { return p.behind != nil && p.behind.isLong() && p.took() >= slowFrom })
+	waiting := lists.Filter(pullsInScope(e.runningPulls()), func(p timedPull) bool { return p.behind != nil && p.behind.isLong() && p.took() >= slowFrom })
 	if len(waiting) == 0 {
 		return
 	}
 	worst := longestOf(waiting)
 	oldest := *worst.behind
-	images := view.Each(groupPulls(waiting, imageOfPull), func(pulls []timedPull) string { return string(pulls[0].image) })
+	images := lists.Map(groupPulls(waiting, imageOfPull), func(pulls []timedPull) string { return string(pulls[0].image) })
 	f := view.Finding{
-		Text: fmt.Sprintf("%s %s probably waiting in the kubelet's queue behind another image", view.Noun(len(waiting), "pull"), view.ByCount(len(waiting), "is", "are")),
+		Text: fmt.Sprintf("%s %s probably waiting in the kubelet's queue behind another image", prose.Plural(len(waiting), "pull"), prose.ByCount(len(waiting), "is", "are")),
 		Facts: []view.Fact{
 			pullFact("where", "on %s", firstThree(nodesOfPulls(waiting))),
 			pullFact("behind", "%s, which has not finished after %s. No later pull on %s has ended since it began", imageAndSize(oldest), rounded(oldest.took()), oldest.node),
@@ -97,7 +99,7 @@ func (e checks) checkBlockedQueues() {
 func (e checks) checkPastQueues() {
 	pulls := e.timedPulls()
 	sameImage := loadsBy(pulls, timedPull.imageOnNode, nodeOfPull)
-	stuck := view.Where(pullsInScope(pulls), func(p timedPull) bool {
+	stuck := lists.Filter(pullsInScope(pulls), func(p timedPull) bool {
 		// Pods that wait for the pull of their own image would start no sooner with parallel pulls.
 		own := sameImage[p.imageOnNode()].between(p.began.Add(-p.queued), p.began)
 		return p.queued.Seconds()-own >= max(slowFrom, p.took()).Seconds()
@@ -108,7 +110,7 @@ func (e checks) checkPastQueues() {
 	worst := slices.MaxFunc(stuck, func(a, b timedPull) int { return cmp.Compare(a.queued, b.queued) })
 	typical := median(stuck, func(p timedPull) time.Duration { return p.queued })
 	f := view.Finding{
-		Text: fmt.Sprintf("%s waited in the kubelet's queue behind other images", view.Noun(len(stuck), "pull")),
+		Text: fmt.Sprintf("%s waited in the kubelet's queue behind other images", prose.Plural(len(stuck), "pull")),
 		Facts: []view.Fact{
 			pullFact("where", "on %s", firstThree(nodesOfPulls(stuck))),
 			pullFact("median", "%s in the queue, for a pull that then took %s", rounded(typical), rounded(median(stuck, timedPull.took))),
@@ -116,7 +118,7 @@ func (e checks) checkPastQueues() {
 		},
 		Fix: e.shortenQueue(worst.node),
 	}
-	ahead := view.Where(pulls, func(p timedPull) bool {
+	ahead := lists.Filter(pulls, func(p timedPull) bool {
 		return p.node == worst.node && p.image != worst.image && p.began.Before(worst.began) && p.ended.After(worst.began.Add(-worst.queued))
 	})
 	if len(ahead) > 0 {

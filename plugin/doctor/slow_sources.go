@@ -6,6 +6,8 @@ import (
 	"math"
 	"slices"
 
+	"github.com/pullpace/pace/pacer/text/prose"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -17,11 +19,11 @@ func overlapOf(p timedPull) int { return int(math.Round(p.overlap)) }
 // contrastOf splits pulls by their overlap. With 12 nodes at the peak, busy is 7 nodes or more and quiet is 4 or fewer.
 func contrastOf(pulls []timedPull) contrast {
 	// The peak is what several pulls met: one pull during the larger rollout of another image must not set it.
-	overlaps := slices.Sorted(slices.Values(view.Each(pulls, overlapOf)))
+	overlaps := slices.Sorted(slices.Values(lists.Map(pulls, overlapOf)))
 	peak := overlaps[max(len(overlaps)-manyNodes, 0)]
 	return contrast{
-		busy:  view.Where(pulls, func(p timedPull) bool { return overlapOf(p) >= max(peak/2+1, manyNodes) }),
-		quiet: view.Where(pulls, func(p timedPull) bool { return overlapOf(p) <= peak/slowFactor }),
+		busy:  lists.Filter(pulls, func(p timedPull) bool { return overlapOf(p) >= max(peak/2+1, manyNodes) }),
+		quiet: lists.Filter(pulls, func(p timedPull) bool { return overlapOf(p) <= peak/slowFactor }),
 	}
 }
 
@@ -29,7 +31,7 @@ func contrastOf(pulls []timedPull) contrast {
 func (c contrast) witnesses() []timedPull {
 	usual := median(c.busy, timedPull.took)
 	start := c.busy[len(c.busy)/2].began
-	return view.Where(c.busy, func(p timedPull) bool {
+	return lists.Filter(c.busy, func(p timedPull) bool {
 		if slowFactor*p.took() > usual || p.began.Before(start.Add(-sameStart)) {
 			return false
 		}
@@ -45,7 +47,7 @@ func (c contrast) witnesses() []timedPull {
 // witnessFor returns a witness of any image from the same registry that ran during the typical busy pull.
 func (c contrast) witnessFor(witnesses []timedPull) (timedPull, bool) {
 	typical := c.busy[len(c.busy)/2]
-	during := view.Where(witnesses, func(w timedPull) bool {
+	during := lists.Filter(witnesses, func(w timedPull) bool {
 		return w.host == typical.host && w.began.Before(typical.ended) && w.ended.After(typical.began)
 	})
 	if len(during) == 0 {
@@ -75,8 +77,8 @@ func (c contrast) lagsBehind(witness timedPull) []lag {
 // slow pulls for which another node's fast pull clears the registry.
 func (e checks) checkSlowSources() {
 	groups := e.downloads()
-	contrasts := view.Where(view.Each(groups, contrastOf), func(c contrast) bool { return len(c.busy) >= manyNodes })
-	witnesses := slices.Concat(view.Each(contrasts, contrast.witnesses)...)
+	contrasts := lists.Filter(lists.Map(groups, contrastOf), func(c contrast) bool { return len(c.busy) >= manyNodes })
+	witnesses := slices.Concat(lists.Map(contrasts, contrast.witnesses)...)
 	var slow []timedPull
 	worst := map[string]contrast{}
 	for _, c := range contrasts {
@@ -115,7 +117,7 @@ func (e checks) checkSlowSources() {
 func (c contrast) finding() view.Finding {
 	figures := func(pulls []timedPull) string {
 		return fmt.Sprintf("%s with %s pulling (median of %s)",
-			rounded(median(pulls, timedPull.took)), view.Noun(median(pulls, overlapOf), "node"), view.Noun(len(pulls), "pull"))
+			rounded(median(pulls, timedPull.took)), prose.Plural(median(pulls, overlapOf), "node"), prose.Plural(len(pulls), "pull"))
 	}
 	first := c.busy[0]
 	f := view.Finding{

@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/pullpace/pace/plugin/capture"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -65,9 +66,9 @@ func queuedBehindAModel(b builder) {
 }
 
 func slowChecks(d view.Diagnosis) string {
-	found := view.Each(d.Findings, func(f view.Finding) string { return f.Check })
-	skipped := view.Each(d.Unknown, func(u view.UnknownCheck) string { return u.Check + "?" })
-	return strings.Join(view.Where(append(found, skipped...), func(check string) bool { return strings.HasPrefix(check, "slow-") }), " ")
+	found := lists.Map(d.Findings, func(f view.Finding) string { return f.Check })
+	skipped := lists.Map(d.Unknown, func(u view.UnknownCheck) string { return u.Check + "?" })
+	return strings.Join(lists.Filter(append(found, skipped...), func(check string) bool { return strings.HasPrefix(check, "slow-") }), " ")
 }
 
 // A question mark stands for a check that says it cannot tell.
@@ -243,7 +244,7 @@ func TestAThrottledAndSlowRegistryGetsOneMirror(t *testing.T) {
 	congested(b)
 	b.roll("harbor.corp/hub/acme/web:2.0", harborLimit)
 	fixes := Diagnose(b.Snapshot, Scope{}, nil).Fixes
-	if mirrors := view.Where(fixes, func(f view.Fix) bool { return f.Kind == Mirror }); len(mirrors) != 1 {
+	if mirrors := lists.Filter(fixes, func(f view.Fix) bool { return f.Kind == Mirror }); len(mirrors) != 1 {
 		t.Errorf("%d mirrors are proposed, want 1", len(mirrors))
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/plugin/capture"
 	"github.com/pullpace/pace/plugin/cluster"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -98,7 +99,7 @@ func (s *Snapshot) lacks(p Part) bool { return !s.wasRead(p) && s.Unread[p] != N
 func (s *Snapshot) HoldsNodes() bool { return len(s.policiesThatHoldNodes()) > 0 }
 
 func (s *Snapshot) policiesThatHoldNodes() []v1alpha1.PacePolicy {
-	return view.Where(s.Policies, func(p v1alpha1.PacePolicy) bool {
+	return lists.Filter(s.Policies, func(p v1alpha1.PacePolicy) bool {
 		_, holds := p.Spec.HoldsNodes()
 		return holds
 	})

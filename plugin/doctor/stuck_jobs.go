@@ -12,6 +12,8 @@ import (
 	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/pacer/text/prose"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -78,7 +80,7 @@ func (e *exam) findOutdatedJobs() map[workload.Owner][]string {
 	jobs := map[workload.Owner][]string{}
 	for _, f := range e.failures {
 		if f.Class != feedback.Throttled && e.changeSinceJob(f) != "" {
-			jobs[f.owner] = view.AppendNew(jobs[f.owner], jobOf(f))
+			jobs[f.owner] = lists.AppendNew(jobs[f.owner], jobOf(f))
 		}
 	}
 	return jobs
@@ -97,7 +99,7 @@ func (e *exam) findBusyJobs() sets.Set[podKey] {
 }
 
 func deleteJobs(namespace string, names ...string) string {
-	values := view.Each(names, func(name string) any { return name })
+	values := lists.Map(names, func(name string) any { return name })
 	return shell.Command("kubectl delete job"+strings.Repeat(" %s", len(names))+" -n %s", append(values, namespace)...)
 }
 
@@ -112,13 +114,13 @@ func (e *exam) judgeOutdatedJob(f failure, fault feedback.Fault) feedback.Fault 
 	cron := e.cronJobOf(f)
 	fault.Part = feedback.AtImage
 	fault.Cause = "CronJob " + f.namespace + "/" + f.owner.Name + " has been changed and " + e.changeSinceJob(f) + ", but " +
-		view.ByCount(len(jobs), "an old Job keeps", "old Jobs keep") + " the earlier template"
+		prose.ByCount(len(jobs), "an old Job keeps", "old Jobs keep") + " the earlier template"
 	if e.blocksLaterRuns(f) {
-		fault.Cause += " and, because concurrencyPolicy is Forbid, " + view.ByCount(len(jobs), "blocks", "block") + " every later run"
+		fault.Cause += " and, because concurrencyPolicy is Forbid, " + prose.ByCount(len(jobs), "blocks", "block") + " every later run"
 	}
-	fault.Remedy = "delete the old " + view.ByCount(len(jobs), "Job", "Jobs") + ": `" + deleteJobs(f.namespace, listed...) + "`"
+	fault.Remedy = "delete the old " + prose.ByCount(len(jobs), "Job", "Jobs") + ": `" + deleteJobs(f.namespace, listed...) + "`"
 	if len(jobs) > shown {
-		fault.Remedy += ". Then run doctor again for the other " + view.Noun(len(jobs)-shown, "Job")
+		fault.Remedy += ". Then run doctor again for the other " + prose.Plural(len(jobs)-shown, "Job")
 	}
 	if slices.ContainsFunc(listed, func(job string) bool { return e.busyJobs().Has(podKey{f.namespace, job}) }) {
 		fault.Remedy += ". Some pods have already started, so first check that their work can be repeated"

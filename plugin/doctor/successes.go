@@ -15,7 +15,7 @@ import (
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/kube/pulled"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/plugin/lists"
 )
 
 // manifestWithin is how long after its start a pull has been authorized, and has read its manifest.
@@ -26,7 +26,7 @@ type nodeAtRegistry struct{ node, host string }
 
 // findPulls collects what failed and what succeeded meanwhile, so that each failure can be judged by what happens beside it.
 func (e *exam) findPulls() {
-	failures := view.Where(e.allFailures, func(f failure) bool { return !f.neverPulls() })
+	failures := lists.Filter(e.allFailures, func(f failure) bool { return !f.neverPulls() })
 	failedUntil := map[string]time.Time{} // by registry. A later success shows that it has recovered, and nothing about nodes
 	for _, f := range failures {
 		failedUntil[f.host] = quota.Later(failedUntil[f.host], e.lastSeen(f))
@@ -161,7 +161,7 @@ func (e *exam) imagesServed(p *corev1.Pod) (images []core.Image) {
 			c := &containers[i]
 			served := slices.ContainsFunc(statuses, func(s corev1.ContainerStatus) bool { return s.Name == c.Name && s.ImageID != "" })
 			if image := e.imageOf(c.Image).Image; served && image != "" && c.ImagePullPolicy != corev1.PullNever {
-				images = view.AppendNew(images, image)
+				images = lists.AppendNew(images, image)
 			}
 		}
 	}

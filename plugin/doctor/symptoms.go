@@ -11,6 +11,8 @@ import (
 
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/pacer/text/prose"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -91,7 +93,7 @@ func (e checks) compareNodes(host string, failures []failure) {
 		if len(common) != 1 || good[common[0].Name] > 0 || len(good) == 0 {
 			continue
 		}
-		others := view.Each(byFrequency(good), func(c view.Counted) string { return fmt.Sprintf("%d with %s", c.Count, c.Name) })
+		others := lists.Map(byFrequency(good), func(c view.Counted) string { return fmt.Sprintf("%d with %s", c.Count, c.Name) })
 		f := view.Finding{Registry: host, Severity: fail,
 			Text: fmt.Sprintf("all %d nodes on which the pull fails have %s, while other nodes can pull the same image (%s)", common[0].Count, common[0].Name, firstThree(others)),
 			Fix:  "find out how the failing nodes differ from the others. Until then, cordon them or use a node selector to keep pods on the other nodes"}
@@ -104,7 +106,7 @@ func (e checks) compareNodes(host string, failures []failure) {
 // nodesThatPulled returns the nodes that pulled an image of the failures at their time, and have no failure
 // themselves. Nodes that already had the image prove nothing.
 func (e checks) nodesThatPulled(host string, failures []failure) sets.Set[string] {
-	images := sets.New(view.Each(failures, func(f failure) core.Image { return f.image })...)
+	images := sets.New(lists.Map(failures, func(f failure) core.Image { return f.image })...)
 	hadImage, fine := e.podsWithoutPull(), sets.New[string]()
 	for _, p := range e.waveOf(host, failures).pods {
 		if !hadImage.Has(podKey{p.Namespace, p.Name}) && images.HasAny(e.imagesServed(p)...) {
@@ -119,7 +121,7 @@ func (e checks) describe(s symptom, failures []failure) view.Finding {
 	evidence := e.evidenceOf(failures[0])
 	fault := e.faultOf(failures[0])
 	f := view.Finding{Severity: warn, Class: string(s.class), Registry: s.host, Fault: string(s.part), Fix: fault.Remedy}
-	messages := view.Each(failures, func(f failure) kubeletMessage { return f.kubeletMessage })
+	messages := lists.Map(failures, func(f failure) kubeletMessage { return f.kubeletMessage })
 	f.Facts = kubeletSays(messages, func(message string) string { return decidingCause(message, s.host) })
 	if failures[0].failedSignatureCheck() { // the end of such an error may only say "not found"
 		f.Facts = kubeletSays(messages, firstCause)
@@ -167,7 +169,7 @@ func (e checks) describe(s symptom, failures []failure) view.Finding {
 		f.Facts = append(f.Facts, optionalFact(factUnknownCause, "without the error, a rate limit cannot be ruled out", Pods)...)
 	}
 	if nodes := nodesOf(failures); len(nodes) > 0 && (s.part == feedback.AtNode || failures[0].ofSandbox()) {
-		f.Facts = append(f.Facts, optionalFact("where", "on "+view.Few(sets.List(nodes), 10), Pods)...)
+		f.Facts = append(f.Facts, optionalFact("where", "on "+prose.Few(sets.List(nodes), 10), Pods)...)
 	}
 	f.Facts = append(f.Facts, optionalFact("outcome", outcomeOf(failures), Events)...)
 	if s.provider != "" {

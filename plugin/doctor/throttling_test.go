@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate"
 )
@@ -242,7 +243,7 @@ func replayOf(t *testing.T, plant func(builder), limit *Limit) (view.DiagnosisRe
 	if replay.Not != "" {
 		t.Fatalf("the fixes were not simulated: %s", replay.Not)
 	}
-	kinds := slices.Concat([]string{""}, view.Each(d.Fixes, func(f view.Fix) string { return f.Kind }))
+	kinds := slices.Concat([]string{""}, lists.Map(d.Fixes, func(f view.Fix) string { return f.Kind }))
 	outcomes := map[string]outcome{}
 	for _, run := range runs {
 		result, err := simulate.Run(t.Context(), run.Scenario, simulate.Options{Now: time.Now})

@@ -8,6 +8,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/pullpace/pace/pacer/core/quota"
+	"github.com/pullpace/pace/pacer/text/prose"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -32,7 +34,7 @@ var obstacles = []struct {
 // checkWaitingPods reports the pods that look like slow pulls in `kubectl get pods`, but wait for something else.
 func (e checks) checkWaitingPods() {
 	for _, o := range obstacles {
-		waits := view.Where(e.waits, func(w wait) bool {
+		waits := lists.Filter(e.waits, func(w wait) bool {
 			worthSaying := w.message != "" || e.Now.Sub(scheduledAt(w.pod)) >= ordinaryStart
 			return w.obstacle == o.obstacle && worthSaying && !e.asksForEver(w)
 		})
@@ -40,11 +42,11 @@ func (e checks) checkWaitingPods() {
 			continue
 		}
 		f := view.Finding{Fix: o.fix, To: e.Now}
-		countReach(&f, view.Each(waits, func(w wait) affectedPod { return e.affected(w.pod) }))
+		countReach(&f, lists.Map(waits, func(w wait) affectedPod { return e.affected(w.pod) }))
 		for _, w := range waits {
 			f.From = quota.Earlier(f.From, scheduledAt(w.pod))
 		}
-		f.Text = fmt.Sprintf("%s %s waiting for %s", view.Noun(f.Pods, "pod"), view.ByCount(f.Pods, "is", "are"), o.waitsFor)
+		f.Text = fmt.Sprintf("%s %s waiting for %s", prose.Plural(f.Pods, "pod"), prose.ByCount(f.Pods, "is", "are"), o.waitsFor)
 		f.Facts = slices.Concat(waitFacts(waits), optionalFact("workloads", firstThree(f.Objects), Pods))
 		e.addWarning(f)
 	}
@@ -80,7 +82,7 @@ func waitFacts(waits []wait) []view.Fact {
 func (e *exam) waiting() []view.Waiting {
 	out := []view.Waiting{}
 	for _, o := range obstacles {
-		if pods := len(view.Where(e.waits, func(w wait) bool { return w.obstacle == o.obstacle })); pods > 0 {
+		if pods := len(lists.Filter(e.waits, func(w wait) bool { return w.obstacle == o.obstacle })); pods > 0 {
 			out = append(out, view.Waiting{For: string(o.obstacle), Pods: pods, Text: o.waitsFor})
 		}
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -106,7 +107,7 @@ func TestOnlyAPullIsCalledPulling(t *testing.T) {
 		b := healthy()
 		tc.plant(b, b.creating(5*time.Minute))
 		d := Diagnose(b.Snapshot, Scope{}, nil)
-		got := obstacle(strings.Join(view.Each(d.Waiting, func(w view.Waiting) string { return w.For }), " "))
+		got := obstacle(strings.Join(lists.Map(d.Waiting, func(w view.Waiting) string { return w.For }), " "))
 		pulls := tc.want == ""
 		if got != tc.want || (d.Pulling.Pods == 1) != pulls || (d.Verdict == Healthy) != pulls {
 			t.Errorf("%s: waits for %q, %d pulling, %s: %s; want %q", name, got, d.Pulling.Pods, d.Verdict, d.Summary, tc.want)

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/pullpace/pace/plugin/cluster"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -21,8 +22,8 @@ func TestReferenceListsTheValuesThatThereAre(t *testing.T) {
 		return string(content)
 	}
 	constants := regexp.MustCompile(`(?m)^\t[A-Z]\w* += "(\w+)"$`).FindAllStringSubmatch(text("fixes.go"), -1)
-	kinds := view.Each(constants, func(match []string) string { return match[1] })
-	states := view.Each([]view.Controller{{Installed: true, Heartbeat: now}, {Installed: true}, {}}, func(c view.Controller) string {
+	kinds := lists.Map(constants, func(match []string) string { return match[1] })
+	states := lists.Map([]view.Controller{{Installed: true, Heartbeat: now}, {Installed: true}, {}}, func(c view.Controller) string {
 		b := healthy()
 		b.Controller = c
 		return Diagnose(b.Snapshot, Scope{}, nil).Cluster.Controller

@@ -35,7 +35,7 @@ func world() World {
 		},
 		Status: appsv1.DeploymentStatus{ObservedGeneration: 2, Replicas: 5, ReadyReplicas: 4, UpdatedReplicas: 1},
 	}
-	return World{Deployment: d, Sets: []appsv1.ReplicaSet{set("api-old", "1", "docker.io/acme/api:1"), set("api-new", "2", "docker.io/acme/api:2")}}
+	return World{Workload: cluster.Describe(d), Sets: []appsv1.ReplicaSet{set("api-old", "1", "docker.io/acme/api:1"), set("api-new", "2", "docker.io/acme/api:2")}}
 }
 
 func template(image string) corev1.PodTemplateSpec {
@@ -146,7 +146,8 @@ func TestState(t *testing.T) {
 				w.Pods = append(w.Pods, list...)
 			}
 			if tc.change != nil {
-				tc.change(w.Deployment)
+				tc.change(w.Workload.Deployment())
+				w.Workload = cluster.Describe(w.Workload.Object)
 			}
 			got := w.State(now)
 			type outcome struct {
@@ -167,7 +168,7 @@ func TestState(t *testing.T) {
 func TestStateNamesWhatChanges(t *testing.T) {
 	t.Parallel()
 	w := world()
-	gate.Impose(w.Deployment, true, nil) // while its pods are held, Pace changes the strategy that the user chose
+	gate.Impose(w.Workload.Deployment(), true, nil) // while its pods are held, Pace changes the strategy that the user chose
 	got := w.State(now)
 	want := view.Rollout{From: "1", To: "2", Least: 3, Images: []view.ImageChange{{Container: "api", From: "docker.io/acme/api:1", To: "docker.io/acme/api:2"}}}
 	if diff := cmp.Diff(want, view.Rollout{From: got.From, To: got.To, Least: got.Least, Images: got.Images}); diff != "" {
@@ -184,11 +185,11 @@ func TestWatch(t *testing.T) {
 	}
 	w := world()
 	held := pods("api-new", 1, isHeld)[0]
-	c := fake.NewClientBuilder().WithScheme(scheme).WithObjects(w.Deployment, &w.Sets[0], &w.Sets[1], &held).
+	c := fake.NewClientBuilder().WithScheme(scheme).WithObjects(w.Workload.Deployment(), &w.Sets[0], &w.Sets[1], &held).
 		WithIndex(&appsv1.Deployment{}, "metadata.name", func(o client.Object) []string { return []string{o.GetName()} }).Build()
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 	defer cancel()
-	watch, err := Start(ctx, c, w.Deployment)
+	watch, err := Start(ctx, c, w.Workload)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -5,8 +5,6 @@ package progress
 
 import (
 	"cmp"
-	"context"
-	"fmt"
 	"slices"
 	"strconv"
 	"time"
@@ -14,9 +12,6 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/client-go/tools/cache"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/kube/workload"
@@ -25,16 +20,14 @@ import (
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/plugin/cluster"
-	"github.com/pullpace/pace/plugin/internal/informer"
 	"github.com/pullpace/pace/plugin/view"
 )
 
 // World has the objects of one rollout.
 type World struct {
-	Deployment *appsv1.Deployment
-	Argo       *cluster.Argo // set if it is an Argo Rollout; Deployment then describes the same
-	Steps      *view.Steps   // the steps of the Argo Rollout
-	Generation int64         // an older generation of the Deployment is from before the rollout
+	Workload   *cluster.Workload // a Deployment or an Argo Rollout
+	Steps      *view.Steps       // the steps of the Argo Rollout
+	Generation int64             // an older generation of the workload is from before the rollout
 	Sets       []appsv1.ReplicaSet
 	Pods       []corev1.Pod
 	Accounts   []view.Account // empty if the user may not read PullBudgets
@@ -48,7 +41,7 @@ type World struct {
 
 // revisions returns the ReplicaSets of the newest template and of the one before. Either is nil if it does not exist.
 func (w World) revisions() (current, previous *appsv1.ReplicaSet) {
-	current, previous = cluster.Current(w.Deployment, w.Sets)
+	current, previous = cluster.Current(w.Workload, w.Sets)
 	if w.unobserved() {
 		return nil, cmp.Or(current, previous)
 	}
@@ -74,22 +67,19 @@ func (w World) NewPods() (pods []*corev1.Pod) {
 
 // State returns how far the rollout is.
 func (w World) State(now time.Time) view.Rollout {
-	d := w.Deployment
 	current, previous := w.revisions()
+	_, ready := w.status()
 	r := view.Rollout{
-		Namespace: d.Namespace, Workload: cluster.WorkloadOf(d).String(), At: now,
-		Replicas: cluster.Replicas(d), Ready: d.Status.ReadyReplicas, Accounts: w.Accounts, Steps: w.Steps, HeldDeletion: w.HeldDeletion,
+		Namespace: w.Workload.Namespace, Workload: w.Workload.Target().String(), At: now,
+		Replicas: w.Workload.Replicas, Least: w.leastReady(), Ready: ready, Accounts: w.Accounts, Steps: w.Steps, HeldDeletion: w.HeldDeletion,
 		Pause: w.Pause,
-	}
-	if _, unavailable := workload.Bounds(d); d.Spec.Strategy.Type != appsv1.RecreateDeploymentStrategyType {
-		r.Least = r.Replicas - unavailable
 	}
 	if current != nil {
 		r.To = strconv.FormatInt(cluster.Revision(current), 10)
 	}
 	if current != nil && previous != nil {
 		r.From = strconv.FormatInt(cluster.Revision(previous), 10)
-		for _, c := range d.Spec.Template.Spec.Containers {
+		for _, c := range w.Workload.Template.Spec.Containers {
 			for _, old := range previous.Spec.Template.Spec.Containers {
 				if old.Name == c.Name && old.Image != c.Image {
 					r.Images = append(r.Images, view.ImageChange{Container: c.Name, From: old.Image, To: c.Image})
@@ -116,7 +106,7 @@ func (w World) State(now time.Time) view.Rollout {
 	switch {
 	case w.unobserved():
 		r.State, r.Message = view.Progressing, ""
-	case w.Argo != nil:
+	case w.Workload.Argo != nil:
 		r.State, r.Message = w.argoVerdict(r)
 	default:
 		r.State, r.Message = w.verdict(r)
@@ -130,17 +120,38 @@ func (w World) State(now time.Time) view.Rollout {
 	return r
 }
 
-// unobserved reports whether the Deployment controller has not seen the new template yet. Other changes make no new
+// status returns the generation that the workload's controller has seen, and how many pods it counts as ready.
+func (w World) status() (observed int64, ready int32) {
+	if a := w.Workload.Argo; a != nil {
+		return a.ObservedGeneration(), a.Typed.Status.ReadyReplicas
+	}
+	status := w.Workload.Deployment().Status
+	return status.ObservedGeneration, status.ReadyReplicas
+}
+
+// leastReady returns how many pods stay ready during the rollout.
+func (w World) leastReady() int32 {
+	switch d := w.Workload.Deployment(); {
+	case d == nil:
+		return w.Workload.Replicas
+	case workload.Recreates(d):
+		return 0
+	default:
+		_, unavailable := workload.Bounds(d)
+		return w.Workload.Replicas - unavailable
+	}
+}
+
+// unobserved reports whether the workload's controller has not seen the new template yet. Other changes make no new
 // revision, as when a Deployment gets its own strategy back.
 func (w World) unobserved() bool {
-	d := w.Deployment
-	if seen := d.Status.ObservedGeneration; seen < w.Generation || d.Generation < w.Generation {
+	if seen, _ := w.status(); min(seen, w.Workload.Generation) < w.Generation {
 		return true
-	} else if seen >= d.Generation {
+	} else if seen >= w.Workload.Generation {
 		return false
 	}
-	current, _ := cluster.Current(d, w.Sets)
-	return current == nil || !workload.SameTemplate(d, &current.Spec.Template)
+	current, _ := cluster.Current(w.Workload, w.Sets)
+	return current == nil || !cluster.HasTemplate(w.Workload, current)
 }
 
 // countPods counts the pods by their state. Of the held ones it keeps the most frequent reason, the latest end and the
@@ -194,7 +205,7 @@ func allWait(r view.Rollout) bool { return r.New.Held > 0 && r.New.Pulling == 0 
 
 // verdict returns the state of a Deployment, and why it is not done.
 func (w World) verdict(r view.Rollout) (state, message string) {
-	d := w.Deployment
+	d := w.Workload.Deployment()
 	failed := slices.IndexFunc(d.Status.Conditions, func(c appsv1.DeploymentCondition) bool {
 		return c.Type == appsv1.DeploymentProgressing && c.Status == corev1.ConditionFalse
 	})
@@ -221,7 +232,7 @@ func (w World) verdict(r view.Rollout) (state, message string) {
 // argoVerdict is verdict for an Argo Rollout. Argo calls it progressing while a step waits for Pace. So ask the steps
 // before Argo's phase.
 func (w World) argoVerdict(r view.Rollout) (state, message string) {
-	a := w.Argo
+	a := w.Workload.Argo
 	switch {
 	case a.Aborted && w.Steps.BadImage() != nil:
 		return view.Failed, w.Steps.BadImage().Message
@@ -243,84 +254,4 @@ func (w World) argoVerdict(r view.Rollout) (state, message string) {
 		return view.PausedState, "it is waiting for manual promotion at step " + strconv.Itoa(w.Steps.Number) + ": " + shell.Command("kubectl argo rollouts promote %s -n %s", a.Name, a.Object.GetNamespace())
 	}
 	return view.Progressing, cmp.Or(r.Message, a.Message)
-}
-
-// Watch keeps a current copy of the objects of one rollout.
-type Watch struct {
-	Changed <-chan struct{} // receives after a change; several changes may come as one
-
-	key        string
-	generation int64          // as World.Generation: the first list may be older than the change that began the rollout
-	argo       *cluster.Argo  // the Argo Rollout as it was at the start; nil for a Deployment
-	stores     [4]cache.Store // workloads, ReplicaSets, pods, AnalysisRuns
-}
-
-// Start watches a Deployment, its ReplicaSets and its pods until ctx ends. It returns when all of them are known.
-func Start(ctx context.Context, c client.WithWatch, d *appsv1.Deployment) (*Watch, error) {
-	return (&Watch{}).start(ctx, c, d, &appsv1.DeploymentList{})
-}
-
-// StartArgo is Start for an Argo Rollout. It also watches AnalysisRuns.
-func StartArgo(ctx context.Context, c client.WithWatch, a *cluster.Argo) (*Watch, error) {
-	return (&Watch{argo: a}).start(ctx, c, a.AsDeployment(), workload.NewRollouts(), workload.NewRuns())
-}
-
-// start watches objects of the kind workload, ReplicaSets, pods and the kinds in more.
-func (w *Watch) start(ctx context.Context, c client.WithWatch, d *appsv1.Deployment, workload client.ObjectList, more ...client.ObjectList) (*Watch, error) {
-	selector, err := metav1.LabelSelectorAsSelector(d.Spec.Selector)
-	if err != nil {
-		return nil, fmt.Errorf("reading the selector of %s: %w", cluster.WorkloadOf(d), err)
-	}
-	changed := make(chan struct{}, 1)
-	notify := func() {
-		select {
-		case changed <- struct{}{}:
-		default: // a notification waits already
-		}
-	}
-	w.Changed, w.key, w.generation = changed, d.Namespace+"/"+d.Name, d.Generation
-	labelled := client.MatchingLabelsSelector{Selector: selector}
-	var synced []cache.InformerSynced
-	watch := func(kind client.ObjectList, opts ...client.ListOption) {
-		store, hasSynced := informer.Start(ctx, c, kind, notify, append(opts, client.InNamespace(d.Namespace))...)
-		w.stores[len(synced)] = store
-		synced = append(synced, hasSynced)
-	}
-	watch(workload, client.MatchingFields{"metadata.name": d.Name})
-	watch(&appsv1.ReplicaSetList{}, labelled)
-	watch(&corev1.PodList{}, labelled)
-	for _, kind := range more {
-		watch(kind)
-	}
-	if !cache.WaitForCacheSync(ctx.Done(), synced...) {
-		return nil, fmt.Errorf("watching %s: %w", cluster.WorkloadOf(d), context.Cause(ctx))
-	}
-	return w, nil
-}
-
-// World returns the current objects. It returns false if the workload is deleted.
-func (w *Watch) World() (World, bool) {
-	world := World{Generation: w.generation}
-	obj, _, _ := w.stores[0].GetByKey(w.key) // nil if it is deleted
-	switch o := obj.(type) {
-	case *appsv1.Deployment:
-		world.Deployment = o
-	case *unstructured.Unstructured:
-		a, err := w.argo.Later(o)
-		if err != nil {
-			return World{}, false
-		}
-		world.Deployment, world.Argo = a.AsDeployment(), a
-		world.Steps = a.At(itemsOf[unstructured.Unstructured](w.stores[3]))
-	default:
-		return World{}, false
-	}
-	world.Sets = slices.DeleteFunc(itemsOf[appsv1.ReplicaSet](w.stores[1]), func(rs appsv1.ReplicaSet) bool { return !metav1.IsControlledBy(&rs, world.Deployment) })
-	world.Pods = itemsOf[corev1.Pod](w.stores[2])
-	slices.SortFunc(world.Pods, func(a, b corev1.Pod) int { return cmp.Compare(a.Name, b.Name) })
-	return world, true
-}
-
-func itemsOf[T any](store cache.Store) []T {
-	return view.Each(informer.Items[T](store), func(item *T) T { return *item })
 }

@@ -24,7 +24,7 @@ import (
 	"github.com/pullpace/pace/pacer/kube/pulled"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/draft"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/simulate/scenario"
 	"github.com/pullpace/pace/simulate/trace"
 )
@@ -71,7 +71,7 @@ func (r *Recorder) Pod(now time.Time, p *corev1.Pod) {
 	known := r.pods[p.UID]
 	if known == nil {
 		known = &trace.Pod{Namespace: p.Namespace, Name: p.Name, Created: now, Held: gate.Gated(p)}
-		known.Images = view.Each(inspect.Pulls(&p.Spec), func(pull inspect.Pull) string { return string(pull.Image) })
+		known.Images = lists.Map(inspect.Pulls(&p.Spec), func(pull inspect.Pull) string { return string(pull.Image) })
 		if owner := workload.OwnerOf(p); owner.Kind != "Pod" {
 			known.Workload = owner.Kind + "/" + owner.Name
 		}
@@ -149,8 +149,8 @@ func (r *Recorder) Run(now time.Time) trace.Run {
 			r.addEvent(e.seenAt, p, &e.event)
 		}
 	}
-	run.Nodes = view.Each(slices.Sorted(maps.Keys(r.nodes)), func(name string) trace.Node { return r.nodes[name] })
-	run.Images = view.Each(slices.Sorted(maps.Keys(r.sizes)), func(name string) trace.Image { return trace.Image{Name: name, Bytes: r.sizes[name]} })
+	run.Nodes = lists.Map(slices.Sorted(maps.Keys(r.nodes)), func(name string) trace.Node { return r.nodes[name] })
+	run.Images = lists.Map(slices.Sorted(maps.Keys(r.sizes)), func(name string) trace.Image { return trace.Image{Name: name, Bytes: r.sizes[name]} })
 	for _, p := range r.pods {
 		run.Pods = append(run.Pods, *p)
 		if p.Held {

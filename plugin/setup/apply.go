@@ -15,6 +15,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/internal/kube/workload"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/view"
 )
@@ -73,12 +75,12 @@ func AwaitReady(ctx context.Context, c client.Reader, key client.ObjectKey, prog
 		if err := c.Get(ctx, key, &d); err != nil {
 			return false, err
 		}
-		replicas = view.Replicas{Ready: d.Status.AvailableReplicas, Wanted: cluster.Replicas(&d)}
+		replicas = view.Replicas{Ready: d.Status.AvailableReplicas, Wanted: workload.CountsOf(&d).Wanted}
 		state = fmt.Sprintf("%d of %d ready", replicas.Ready, replicas.Wanted)
 		upToDate := d.Status.ObservedGeneration >= d.Generation && d.Status.UpdatedReplicas == replicas.Wanted
 		// Available replicas include old ones, and an old one may still be the leader.
 		if old := d.Status.Replicas - d.Status.UpdatedReplicas; old > 0 {
-			state += ", " + view.Noun(int(old), "old replica") + " not replaced yet"
+			state += ", " + prose.Plural(int(old), "old replica") + " not replaced yet"
 		} else if upToDate && replicas.Ready >= replicas.Wanted {
 			return true, nil
 		}

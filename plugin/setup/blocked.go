@@ -17,6 +17,7 @@ import (
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/plugin/capture"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/view"
@@ -176,5 +177,5 @@ func nodeNames(names []string) string {
 	if len(names) == 1 {
 		return "node " + names[0]
 	}
-	return "nodes " + view.Few(names, 5)
+	return "nodes " + prose.Few(names, 5)
 }

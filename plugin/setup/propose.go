@@ -17,6 +17,7 @@ import (
 	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/plugin/cluster"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -75,7 +76,7 @@ func answered(pod *corev1.Pod, host string) bool {
 
 // Unread returns the counts of all registries, for a cluster without Pace: nobody reads their limits there.
 func (c *Census) Unread() []view.UnreadRegistry {
-	return view.Each(slices.Sorted(maps.Keys(c.hosts)), func(host string) view.UnreadRegistry {
+	return lists.Map(slices.Sorted(maps.Keys(c.hosts)), func(host string) view.UnreadRegistry {
 		count := c.hosts[host]
 		return view.UnreadRegistry{Registry: host, Images: len(count.images), Pods: count.Pods, Nodes: len(count.nodes.Clone().Delete(""))}
 	})
@@ -107,7 +108,7 @@ func Count(ctx context.Context, c client.Reader) (Census, error) {
 func SecretNames(ctx context.Context, c client.Reader) ([]string, error) {
 	secrets, err := cluster.List[metav1.PartialObjectMetadata](ctx, c, "the Secrets in "+v1alpha1.Namespace,
 		cluster.Metadata(corev1.SchemeGroupVersion, "SecretList"), nil, client.InNamespace(v1alpha1.Namespace))
-	return view.Each(secrets, func(s metav1.PartialObjectMetadata) string { return s.Name }), err
+	return lists.Map(secrets, func(s metav1.PartialObjectMetadata) string { return s.Name }), err
 }
 
 // Manifest returns a PullBudget as YAML to apply.

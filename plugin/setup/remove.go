@@ -24,7 +24,9 @@ import (
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/plugin/cluster"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -119,7 +121,7 @@ func AwaitStopped(ctx context.Context, c client.Reader, progressf func(format st
 	err := wait.PollUntilContextTimeout(ctx, poll, 30*time.Second, true, func(context.Context) (bool, error) {
 		left, err := cluster.List[corev1.Pod](ctx, c, "the controller's pods", &corev1.PodList{}, nil, pods...)
 		if len(left) > 0 {
-			progressf("%s of the controller still terminating", view.Noun(len(left), "pod"))
+			progressf("%s of the controller still terminating", prose.Plural(len(left), "pod"))
 		}
 		return len(left) == 0, err
 	})
@@ -302,7 +304,7 @@ func Extras(ctx context.Context, c client.Reader, known []*unstructured.Unstruct
 // madeByPace lists the objects of a kind that come from Pace's manifests.
 func madeByPace(ctx context.Context, c client.Reader, kind schema.GroupVersionKind) ([]*unstructured.Unstructured, error) {
 	list, err := cluster.Objects(ctx, c, kind, client.MatchingLabels{partOf: "pullpace"})
-	return view.Each(list, func(obj unstructured.Unstructured) *unstructured.Unstructured { return &obj }), err
+	return lists.Map(list, func(obj unstructured.Unstructured) *unstructured.Unstructured { return &obj }), err
 }
 
 // ResumeDisruption lets Karpenter replace nodes again. It returns the number of NodePools in which Pace had stopped that.

@@ -22,6 +22,7 @@ import (
 	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/view"
 )
@@ -210,7 +211,7 @@ func (c *Cluster) blockedBy(pods []*corev1.Pod) string {
 		if b == nil || b.Status.DisruptionsAllowed > 0 || letsUnreadyGo(b, pod) {
 			continue
 		}
-		text := fmt.Sprintf("PodDisruptionBudget %s/%s allows no eviction: %d %s healthy, and it requires %d", b.Namespace, b.Name, b.Status.CurrentHealthy, view.ByCount(b.Status.CurrentHealthy, "is", "are"), b.Status.DesiredHealthy)
+		text := fmt.Sprintf("PodDisruptionBudget %s/%s allows no eviction: %d %s healthy, and it requires %d", b.Namespace, b.Name, b.Status.CurrentHealthy, prose.ByCount(b.Status.CurrentHealthy, "is", "are"), b.Status.DesiredHealthy)
 		if b.Status.DesiredHealthy >= b.Status.ExpectedPods {
 			text += ". It will never allow an eviction, so change the PodDisruptionBudget, or delete the pod yourself"
 		}

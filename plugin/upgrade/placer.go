@@ -12,7 +12,7 @@ import (
 	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/plugin/lists"
 )
 
 // placer finds where pods of old nodes can go. Each pod that got a place takes room from the next ones.
@@ -91,7 +91,7 @@ func (r *placer) place(pod *corev1.Pod, preferred []string) (best *estimate.Plac
 	if len(places) == 0 {
 		return nil, nil
 	}
-	targets := view.Each(places, func(p estimate.Place) pullfirst.Target { return pullfirst.Target{Preference: rank(p), Room: p.Takes} })
+	targets := lists.Map(places, func(p estimate.Place) pullfirst.Target { return pullfirst.Target{Preference: rank(p), Room: p.Takes} })
 	first := places[pullfirst.Move{Risk: pullfirst.Requested}.Choose(targets)]
 	moved.Spec.NodeName = first.Node
 	r.fleet.Pod(moved)
@@ -109,10 +109,10 @@ func prePullsOf(node *corev1.Node, missing []lack) (out []*v1alpha1.PrePull) {
 	var order []target
 	for _, l := range missing {
 		to := target{l.pod.Namespace, l.hostname}
-		order = view.AppendNew(order, to)
-		secrets[to] = view.AppendNew(secrets[to], l.pod.Spec.ImagePullSecrets...)
+		order = lists.AppendNew(order, to)
+		secrets[to] = lists.AppendNew(secrets[to], l.pod.Spec.ImagePullSecrets...)
 		for _, pull := range inspect.Pulls(&l.pod.Spec) {
-			images[to] = view.AppendNew(images[to], string(pull.Image))
+			images[to] = lists.AppendNew(images[to], string(pull.Image))
 		}
 	}
 	for _, to := range order {
@@ -124,7 +124,7 @@ func prePullsOf(node *corev1.Node, missing []lack) (out []*v1alpha1.PrePull) {
 			p.Spec.NodeSelector = map[string]string{corev1.LabelHostname: to.hostname}
 			p.Spec.Tolerations = []corev1.Toleration{{Operator: corev1.TolerationOpExists}}
 			p.Spec.ImagePullSecrets = secrets[to][:min(len(secrets[to]), maxImages)]
-			p.Spec.Images = view.Each(some, func(image string) v1alpha1.PrePullImage { return v1alpha1.PrePullImage{Image: image} })
+			p.Spec.Images = lists.Map(some, func(image string) v1alpha1.PrePullImage { return v1alpha1.PrePullImage{Image: image} })
 			out = append(out, p)
 		}
 	}
@@ -148,5 +148,5 @@ func isStranded(p *v1alpha1.PrePull) bool {
 
 // targets returns the hostnames of the nodes that get the images.
 func targets(prePulls []*v1alpha1.PrePull) []string {
-	return view.Each(prePulls, func(p *v1alpha1.PrePull) string { return p.Spec.NodeSelector[corev1.LabelHostname] })
+	return lists.Map(prePulls, func(p *v1alpha1.PrePull) string { return p.Spec.NodeSelector[corev1.LabelHostname] })
 }

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/pullpace/pace/pacer/text/prose"
 )
 
 // Audit lists the images in use that could not be pulled again.
@@ -56,11 +58,11 @@ func AuditPage(w io.Writer, a Audit, st Style) error {
 	p := fitted(st)
 	const noneLost = "Pace found no image that can no longer be pulled, but "
 	p.line("%s", choose([]phrase{
-		{len(a.Images) > 0, Noun(len(a.Images), "image") + " can no longer be pulled. New pods can start only on nodes that have the image.", bad},
-		{len(a.OnlyOnNodes) > 0, "Only nodes have " + Noun(len(a.OnlyOnNodes), "image") + ". Pods cannot start on a new node unless it is given the image.", warn},
-		{len(a.Unsure) > 0, noneLost + Noun(len(a.Unsure), "image") + " could not be checked.", warn},
+		{len(a.Images) > 0, prose.Plural(len(a.Images), "image") + " can no longer be pulled. New pods can start only on nodes that have the image.", bad},
+		{len(a.OnlyOnNodes) > 0, "Only nodes have " + prose.Plural(len(a.OnlyOnNodes), "image") + ". Pods cannot start on a new node unless it is given the image.", warn},
+		{len(a.Unsure) > 0, noneLost + prose.Plural(len(a.Unsure), "image") + " could not be checked.", warn},
 		{len(a.Unknown) > 0, noneLost + "not all images could be checked.", warn},
-		{len(a.TagsUnchecked) > 0, noneLost + "the tags of " + Noun(len(a.TagsUnchecked), "image") + " could not be checked.", warn},
+		{len(a.TagsUnchecked) > 0, noneLost + "the tags of " + prose.Plural(len(a.TagsUnchecked), "image") + " could not be checked.", warn},
 		{a.Running == 0, "No image is in use here. To check all namespaces, add -A.", good},
 		{len(a.PlatformsUnchecked) > 0, "The registries still have the tags of all images in use.", good},
 		{true, "All images in use can still be pulled.", good},
@@ -87,9 +89,9 @@ func AuditPage(w io.Writer, a Audit, st Style) error {
 	if a.FromNodes {
 		how = "from this machine and from nodes"
 	}
-	p.field("checked", "%d of %s, %s", a.Checked, Noun(a.Running, "image"), how)
+	p.field("checked", "%d of %s, %s", a.Checked, prose.Plural(a.Running, "image"), how)
 	if n := len(a.PlatformsUnchecked); n > 0 {
-		p.field("platforms", "not checked for %s, because that may use quota, or the nodes could not be read", Noun(n, "image"))
+		p.field("platforms", "not checked for %s, because that may use quota, or the nodes could not be read", prose.Plural(n, "image"))
 	}
 	if !a.FromNodes && a.Running > 0 {
 		p.field("next", "To check private images and credentials as the nodes do, add --from-nodes.")
@@ -102,12 +104,12 @@ func (p *page) lostImage(image LostImage, st Style) {
 	p.line("%s", image.Image)
 	p.field("  cause", "%s%s", image.Text, when(!image.Since.IsZero(), " (first seen at "+st.clock(image.Since)+")"))
 	p.optional("  warning", when(image.Always, "the next container restart will fail, because imagePullPolicy is Always"), bad)
-	p.optional("  failing", when(image.Failing > 0, Noun(image.Failing, "pod")+" cannot pull it now"), bad)
-	p.field("  used by", "%s", Few(image.Workloads, 3))
+	p.optional("  failing", when(image.Failing > 0, prose.Plural(image.Failing, "pod")+" cannot pull it now"), bad)
+	p.field("  used by", "%s", prose.Few(image.Workloads, 3))
 	if len(image.Nodes) == 0 {
 		p.field("  cached on", "no node, as far as nodes report their images")
 	} else {
-		p.field("  cached on", "%s: %s", Noun(len(image.Nodes), "node"), Few(image.Nodes, 3))
+		p.field("  cached on", "%s: %s", prose.Plural(len(image.Nodes), "node"), prose.Few(image.Nodes, 3))
 	}
 	p.field("  fix", "%s", image.Remedy)
 	switch {

@@ -11,7 +11,9 @@ import (
 
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/quota"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/pacer/wording"
+	"github.com/pullpace/pace/plugin/lists"
 )
 
 // Budgets is the answer of `budget`.
@@ -381,7 +383,7 @@ func (p *page) spent(b Budget, c Controller) {
 		p.blank()
 	}
 	for _, s := range b.WouldSave {
-		p.field("would save", "%s%s in %s: %s", when(s.By == SavedByMirror, "up to "), Noun(s.Units, b.unit()), cmp.Or(when(b.Day != nil, "24h"), "this window"), s.advice())
+		p.field("would save", "%s%s in %s: %s", when(s.By == SavedByMirror, "up to "), prose.Plural(s.Units, b.unit()), cmp.Or(when(b.Day != nil, "24h"), "this window"), s.advice())
 	}
 	p.counted(b)
 	p.field("reserved", "%d for released pods and %d for pods that were never held, until the registry has counted their pulls", b.Reserved, b.UngatedDemand)
@@ -390,7 +392,7 @@ func (p *page) spent(b Budget, c Controller) {
 	p.optional("peers", when(b.Peers, "nodes share images peer-to-peer, so each image is pulled only once"+b.servedByPeers()))
 	for _, c := range b.PerPull {
 		if !c.Shared {
-			p.field("per pull", "a pull through %s uses %s units of quota on average (measured on %s of images with %s)", dash(c.Host), c.Mean, Noun(c.Samples, "pull"), Noun(c.Manifests, "manifest"))
+			p.field("per pull", "a pull through %s uses %s units of quota on average (measured on %s of images with %s)", dash(c.Host), c.Mean, prose.Plural(c.Samples, "pull"), prose.Plural(c.Manifests, "manifest"))
 		}
 	}
 	p.optional("share", b.Share)
@@ -404,7 +406,7 @@ func (p *page) counted(b Budget) {
 		reported = fmt.Sprintf("; the registry %s %d, with a limit of %s%s", cmp.Or(when(b.ReadingTooOld, "counted"), "counts"),
 			max(*b.Limit-*b.Remaining, 0), b.limit(), when(!b.ReadAt.IsZero(), " (probed "+p.style.age(b.ReadAt)+" ago)"))
 	}
-	p.field("counted", "Pace counted %s of quota used in this window%s", Noun(Sum(b.Spent, func(s Spent) int64 { return s.Units }), "unit"), reported)
+	p.field("counted", "Pace counted %s of quota used in this window%s", prose.Plural(lists.Sum(b.Spent, func(s Spent) int64 { return s.Units }), "unit"), reported)
 	for _, s := range b.Spent {
 		p.field("", "%d of them in the interval that ends at %s", s.Units, p.style.clock(s.End))
 	}
@@ -421,7 +423,7 @@ func (f Flow) summary(unit string) string {
 }
 
 func (u Usage) byNamespace() string {
-	byNamespace := Each(u.Namespaces, func(n NamespaceUse) string { return fmt.Sprintf("%d by %s", n.Units, n.Namespace) })
+	byNamespace := lists.Map(u.Namespaces, func(n NamespaceUse) string { return fmt.Sprintf("%d by %s", n.Units, n.Namespace) })
 	if u.Unnamed > 0 {
 		byNamespace = append(byNamespace, fmt.Sprintf("%d by unlisted workloads", u.Unnamed))
 	}

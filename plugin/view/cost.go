@@ -10,7 +10,9 @@ import (
 
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/pacer/wording"
+	"github.com/pullpace/pace/plugin/lists"
 )
 
 // Cost is the answer of `cost`: the price of starting a workload's pods.
@@ -145,8 +147,8 @@ func CostPage(w io.Writer, c Cost, st Style) error {
 		word = painted{"MISSING", bad}
 	}
 	p.line("%s  %s", word, painted{c.summary(st), bold})
-	p.line("%s  %s  %s, %d to start%s; estimated by the %s", c.Workload, c.Namespace, Noun(c.Replicas, "replica"), c.Pods,
-		when(c.Nodes > 0, " on "+Noun(c.Nodes, "node")), estimator(c.Source))
+	p.line("%s  %s  %s, %d to start%s; estimated by the %s", c.Workload, c.Namespace, prose.Plural(c.Replicas, "replica"), c.Pods,
+		when(c.Nodes > 0, " on "+prose.Plural(c.Nodes, "node")), estimator(c.Source))
 	if c.Placement != "" {
 		p.line("%s", painted{c.Placement, good})
 	}
@@ -180,7 +182,7 @@ func CostPage(w io.Writer, c Cost, st Style) error {
 	}
 	for _, q := range c.Quotas {
 		text := fmt.Sprintf("ResourceQuota %q allows %s=%s, of which %s is used. The rollout needs %s more for %s, even if held. ",
-			q.Name, q.Resource, q.Hard, q.Used, q.Adds, Noun(c.Surge, "surge pod"))
+			q.Name, q.Resource, q.Hard, q.Used, q.Adds, prose.Plural(c.Surge, "surge pod"))
 		text += when(q.Fits, "That fits") + when(!q.Fits, "That does not fit, so some pods will not be created")
 		p.field("quota", "%s", painted{text, goodIf(q.Fits, bad)})
 	}
@@ -235,7 +237,7 @@ func verdict(word string) painted {
 
 func unitsText(u Units) string {
 	if u.Min == u.Max {
-		return Noun(u.Min, "unit")
+		return prose.Plural(u.Min, "unit")
 	}
 	return u.String() + " units"
 }
@@ -367,11 +369,11 @@ func (r FilesRegistry) limit() string {
 // FilesCostPage shows how many pulls the files need, and which limits are known.
 func FilesCostPage(w io.Writer, c FilesCost, st Style) error {
 	p := fitted(st)
-	unpriced := Sum(c.Registries, func(r FilesRegistry) int { return len(r.Unpriced) })
+	unpriced := lists.Sum(c.Registries, func(r FilesRegistry) int { return len(r.Unpriced) })
 	if unpriced > 0 {
-		p.line("%s", painted{Noun(unpriced, "image") + ByCount(unpriced, " is", " are") + " mentioned outside of pod templates and not counted, so there may be more pulls than estimated.", warn})
+		p.line("%s", painted{prose.Plural(unpriced, "image") + prose.ByCount(unpriced, " is", " are") + " mentioned outside of pod templates and not counted, so there may be more pulls than estimated.", warn})
 	}
-	p.line("%s", painted{fmt.Sprintf("%s for %s. Without a cluster, the estimate assumes that no node has the images.", Noun(c.Images, "image"), Noun(c.Workloads, "workload")), bold})
+	p.line("%s", painted{fmt.Sprintf("%s for %s. Without a cluster, the estimate assumes that no node has the images.", prose.Plural(c.Images, "image"), prose.Plural(c.Workloads, "workload")), bold})
 	p.blank()
 	t := table{heads: []string{"REGISTRY", ">IMAGES", when(c.More, ">KNOWN PULLS") + when(!c.More, ">PULLS AT MOST"), "?LIMIT"}}
 	for _, r := range c.Registries {
@@ -386,7 +388,7 @@ func FilesCostPage(w io.Writer, c FilesCost, st Style) error {
 		p.field("next", "Pods that share a node share a pull. To see whether pods would wait, run this with your number of nodes:")
 		p.commandField("", "%s", c.Next)
 	}
-	p.repeated("each node", slices.Concat(Each(c.Registries, func(r FilesRegistry) []string { return r.EachNodeImages })...), "")
+	p.repeated("each node", slices.Concat(lists.Map(c.Registries, func(r FilesRegistry) []string { return r.EachNodeImages })...), "")
 	for _, r := range c.Registries {
 		for _, u := range r.Unpriced {
 			p.field("not counted", "%s, in %s", painted{u.Image, warn}, u.Where)

@@ -8,7 +8,9 @@ import (
 
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/pacer/wording"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/simulate/report"
 )
 
@@ -68,11 +70,13 @@ type UnprotectedRollout struct {
 	Message   string    `json:"message"`
 }
 
-func keptPods(all []HeldDeletion) int { return Sum(all, func(d HeldDeletion) int { return d.Pods }) }
+func keptPods(all []HeldDeletion) int {
+	return lists.Sum(all, func(d HeldDeletion) int { return d.Pods })
+}
 
 // keeping returns "keeping 2 old pods running until their replacements can pull".
 func keeping(pods int) string {
-	return "keeping " + Noun(pods, "old pod") + " running until " + ByCount(pods, "its replacement", "their replacements") + " can pull"
+	return "keeping " + prose.Plural(pods, "old pod") + " running until " + prose.ByCount(pods, "its replacement", "their replacements") + " can pull"
 }
 
 // awaitsSibling is the Reason of a deletion that only waits for another workload of its owner.
@@ -83,7 +87,7 @@ const replacementRejected = "ReplacementRejected"
 
 // waitsFor says what the deletions wait for.
 func (d HeldDeletion) waitsFor(textLimit int) string {
-	message := wording.Cut(wording.WithoutDemand(d.Message), textLimit)
+	message := prose.Cut(wording.WithoutDemand(d.Message), textLimit)
 	switch {
 	case d.State == deletionFailing && d.Failure != nil && d.Reason != replacementRejected:
 		return fmt.Sprintf("%s cannot pull %s (%s)", cmp.Or(d.Node, "a node"), cmp.Or(d.Failure.Image, "the new image"), d.Failure.Class)
@@ -92,10 +96,10 @@ func (d HeldDeletion) waitsFor(textLimit int) string {
 	case d.Reason == awaitsSibling:
 		return message
 	case d.State == deletionPulling:
-		nodes := cmp.Or(when(d.Pods == 1, d.Node), Noun(d.Pods, "node"))
-		return nodes + ByCount(d.Pods, " is", " are") + " pulling the new images" + when(d.Failure != nil, ", and the last attempt failed")
+		nodes := cmp.Or(when(d.Pods == 1, d.Node), prose.Plural(d.Pods, "node"))
+		return nodes + prose.ByCount(d.Pods, " is", " are") + " pulling the new images" + when(d.Failure != nil, ", and the last attempt failed")
 	}
-	return Noun(d.Queued, "pull") + ByCount(d.Queued, " waits", " wait") + when(d.Pulling > 0, fmt.Sprintf(" behind %d in progress", d.Pulling)) +
+	return prose.Plural(d.Queued, "pull") + prose.ByCount(d.Queued, " waits", " wait") + when(d.Pulling > 0, fmt.Sprintf(" behind %d in progress", d.Pulling)) +
 		when(d.Reason != "", " ("+d.Reason+")") + when(message != "", ": "+message)
 }
 
@@ -125,7 +129,7 @@ func (d HeldDeletion) end(st Style) string {
 }
 
 func (d HeldDeletion) sentence(st Style, textLimit int) painted {
-	text := Noun(d.Pods, "old pod") + ByCount(d.Pods, " has", " have") + " been kept for " + st.age(d.Since) +
+	text := prose.Plural(d.Pods, "old pod") + prose.ByCount(d.Pods, " has", " have") + " been kept for " + st.age(d.Since) +
 		when(d.Drained != "", " in the drain of "+d.Drained) + ", because " + d.waitsFor(textLimit) + "."
 	if d.State == deletionFailing {
 		return painted{joined(" ", text, d.end(st)), bad}
@@ -207,7 +211,7 @@ func (p *page) unprotectedRollouts(all []UnprotectedRollout, limit statusLimits)
 }
 
 func (d ShadowDeletion) sentence(st Style, textLimit int) string {
-	return d.Namespace + "/" + d.Workload + ", " + st.age(d.At) + " ago: " + wording.Cut(d.Message, textLimit)
+	return d.Namespace + "/" + d.Workload + ", " + st.age(d.At) + " ago: " + prose.Cut(d.Message, textLimit)
 }
 
 // addTo adds the held deletions to a line for scripts.

@@ -8,7 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/pullpace/pace/pacer/wording"
+	"github.com/pullpace/pace/pacer/text/prose"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/simulate/report"
 )
 
@@ -366,7 +367,7 @@ func DiagnosisPage(w io.Writer, d Diagnosis, st Style) error {
 
 // lacksAllErrors reports whether no pull that fails now has an error to read, so that a rate limit is still possible.
 func (d Diagnosis) lacksAllErrors() bool {
-	failing := Where(d.Findings, func(f Finding) bool { return f.Class != "" && f.Now })
+	failing := lists.Filter(d.Findings, func(f Finding) bool { return f.Class != "" && f.Now })
 	return len(failing) > 0 && !slices.ContainsFunc(failing, func(f Finding) bool {
 		return !slices.ContainsFunc(f.Facts, func(fact Fact) bool { return fact.Name == "unknown cause" })
 	})
@@ -380,14 +381,14 @@ func (p *page) entry(status painted, name, text string) {
 	const statusWidth = len("FAIL")
 	start := p.format("%s", status)
 	start += strings.Repeat(" ", max(statusWidth-columns(start), 0)) + p.format("  %-*s ", checkWidth, name)
-	p.write(statusWidth+len(gap)+checkWidth+1, start+Clean(text))
+	p.write(statusWidth+len(gap)+checkWidth+1, start+prose.Clean(text))
 }
 
 // observations adds what is happening now, and the checks without a finding.
 func (p *page) observations(d Diagnosis) {
 	if d.Pulling.Pods > 0 {
 		const shown = 3
-		p.entry(painted{text: "now"}, "pulling", Noun(d.Pulling.Pods, "pod")+" on "+Noun(d.Pulling.Nodes, "node"))
+		p.entry(painted{text: "now"}, "pulling", prose.Plural(d.Pulling.Pods, "pod")+" on "+prose.Plural(d.Pulling.Nodes, "node"))
 		for _, c := range d.Pulling.Causes[:min(len(d.Pulling.Causes), shown)] {
 			p.entry(painted{}, "", c.Text)
 		}
@@ -396,7 +397,7 @@ func (p *page) observations(d Diagnosis) {
 		}
 	}
 	for _, w := range d.Waiting {
-		p.entry(painted{text: "now"}, "waiting", Noun(w.Pods, "pod")+", for "+w.Text)
+		p.entry(painted{text: "now"}, "waiting", prose.Plural(w.Pods, "pod")+", for "+w.Text)
 	}
 	if len(d.Held) > 0 {
 		p.entry(painted{text: "now"}, "held by Pace", counts(d.Held))
@@ -408,7 +409,7 @@ func (p *page) observations(d Diagnosis) {
 	p.protectionEntries(d)
 	if len(d.Clear) > 0 {
 		names := cmp.Or(when(p.style.Wide, strings.Join(d.Clear, ", ")), "found no problem; -o wide lists them")
-		p.entry(painted{"ok", good}, Noun(len(d.Clear), "check"), names)
+		p.entry(painted{"ok", good}, prose.Plural(len(d.Clear), "check"), names)
 	}
 	p.skipped(d.Unknown)
 	if d.Guard != nil && d.Guard.Unknown != "" {
@@ -427,17 +428,17 @@ func (p *page) skipped(unknown []UnknownCheck) {
 		if checks := byReason[u.Why]; len(checks) < many {
 			p.entry(painted{"skip", faint}, u.Check, u.Why)
 		} else if u.Check == checks[0] {
-			p.entry(painted{"skip", faint}, Noun(len(checks), "check"), u.Why+" ("+strings.Join(checks, ", ")+")")
+			p.entry(painted{"skip", faint}, prose.Plural(len(checks), "check"), u.Why+" ("+strings.Join(checks, ", ")+")")
 		}
 	}
 }
 
 func (p *page) diagnosedCluster(c DiagnosedCluster) {
-	nodes := Noun(c.Nodes, "node") + when(len(c.Architectures) > 0, " ("+counts(c.Architectures)+")")
+	nodes := prose.Plural(c.Nodes, "node") + when(len(c.Architectures) > 0, " ("+counts(c.Architectures)+")")
 	controller := cmp.Or(map[string]string{"absent": "not installed", "working": "running", "silent": "down"}[c.Controller], c.Controller)
 	p.field("cluster", "%s", joined(", ", c.Name, c.Version, nodes, "Pace is "+controller))
-	runtimes := Each(c.Runtimes, func(r RuntimeCost) string {
-		return strings.Replace(r.Runtime, "://", " ", 1) + " on " + Noun(r.Nodes, "node")
+	runtimes := lists.Map(c.Runtimes, func(r RuntimeCost) string {
+		return strings.Replace(r.Runtime, "://", " ", 1) + " on " + prose.Plural(r.Nodes, "node")
 	})
 	p.optional("runtimes", strings.Join(runtimes, ", "))
 }
@@ -447,7 +448,7 @@ func joined(separator string, words ...string) string {
 }
 
 func counts(list []Counted) string {
-	return strings.Join(Each(list, func(c Counted) string { return fmt.Sprintf("%d %s", c.Count, c.Name) }), ", ")
+	return strings.Join(lists.Map(list, func(c Counted) string { return fmt.Sprintf("%d %s", c.Count, c.Name) }), ", ")
 }
 
 // evidence says what the diagnosis was made from, and how far back events go.
@@ -496,8 +497,8 @@ func (p *page) finding(f Finding) {
 		}
 	}
 	addFact("class", when(f.Class != "", joined(", ", f.Class, f.Limiter)))
-	reached := joined(", ", when(f.Pods > 0, Noun(f.Pods, "pod")), when(f.Nodes > 0, Noun(f.Nodes, "node")),
-		when(f.Workloads > 0, Noun(f.Workloads, "workload")), when(f.Namespaces > 0, Noun(f.Namespaces, "namespace")))
+	reached := joined(", ", when(f.Pods > 0, prose.Plural(f.Pods, "pod")), when(f.Nodes > 0, prose.Plural(f.Nodes, "node")),
+		when(f.Workloads > 0, prose.Plural(f.Workloads, "workload")), when(f.Namespaces > 0, prose.Plural(f.Namespaces, "namespace")))
 	seen := when(!f.From.IsZero(), "; seen "+p.style.clock(f.From)+" - "+p.style.clock(f.To))
 	addFact("affects", strings.TrimPrefix(reached+seen+when(!f.Now, ", no longer occurring"), "; "))
 	for _, seen := range f.Facts {
@@ -517,7 +518,7 @@ func (p *page) fixes(d Diagnosis) {
 	}
 	for _, f := range d.Fixes {
 		number := fmt.Sprintf("  %d  ", f.Number)
-		p.write(len(number), number+Clean(f.Title))
+		p.write(len(number), number+prose.Clean(f.Title))
 	}
 	for _, f := range d.Unavailable {
 		p.line("Not offered: %s. %s.", f.Title, f.Why)
@@ -536,7 +537,7 @@ func (p *page) fixes(d Diagnosis) {
 // replay compares the simulated outcome of each fix with doing nothing.
 func (p *page) replay(r DiagnosisReplay, fixes []Fix) {
 	p.line("%s", painted{fmt.Sprintf("Simulated with %s on %s, and %s per %s from %s (seed %d):",
-		Noun(r.Pods, "pod"), Noun(r.Nodes, "node"), Noun(r.Limit, cmp.Or(r.Unit, "pull")), seconds(r.WindowSeconds), r.Registry, r.Seed), bold})
+		prose.Plural(r.Pods, "pod"), prose.Plural(r.Nodes, "node"), prose.Plural(r.Limit, cmp.Or(r.Unit, "pull")), seconds(r.WindowSeconds), r.Registry, r.Seed), bold})
 	t := table{heads: []string{"FIX", ">PULLS", ">429s", ">HALF READY", ">ALL READY"}}
 	if cmp.Or(r.Unit, "pull") != "pull" {
 		t.heads[1] = ">REQUESTS"
@@ -545,7 +546,7 @@ func (p *page) replay(r DiagnosisReplay, fixes []Fix) {
 		t.row(fix, run.Pulls, run.Throttled, run.readyAfter(run.HalfReadySeconds), run.readyAfter(run.AllReadySeconds))
 	}
 	add("none", r.AsItIs)
-	simulated := Where(fixes, func(f Fix) bool { return f.Replay != nil })
+	simulated := lists.Filter(fixes, func(f Fix) bool { return f.Replay != nil })
 	for _, f := range simulated {
 		add(f.Number, f.Replay)
 	}
@@ -622,7 +623,7 @@ func FixPage(w io.Writer, f Fix, st Style) error {
 	p.line("# %s", f.Title)
 	p.line("# Nothing was changed. Review the following, then apply it yourself.")
 	for line := range strings.SplitSeq(strings.TrimRight(f.Change, "\n"), "\n") {
-		p.text.WriteString(wording.Cut(line, len(line)) + "\n") // never shorten a command: it would do something else
+		p.text.WriteString(prose.Cut(line, len(line)) + "\n") // never shorten a command: it would do something else
 	}
 	return p.flush(w)
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"time"
 
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/pacer/wording"
 )
 
@@ -51,7 +52,7 @@ func (d Down) sentence(st Style) string {
 	case d.Cause == DownFailing:
 		cause = "it cannot pull " + cmp.Or(d.Image, "its image") + reason
 	}
-	return d.Namespace + "/" + d.Workload + " has no ready pod" + when(d.Nodes > 0, " on "+Noun(d.Nodes, "node")) + ", because " + cause + "." +
+	return d.Namespace + "/" + d.Workload + " has no ready pod" + when(d.Nodes > 0, " on "+prose.Plural(d.Nodes, "node")) + ", because " + cause + "." +
 		when(!d.Since.IsZero(), " It has waited for "+st.age(d.Since)+".")
 }
 
@@ -60,7 +61,7 @@ func (p *page) down(all []Down, limit statusLimits) {
 	if len(all) == 0 {
 		return
 	}
-	p.line("%s", painted{ByCount(len(all), "1 service is down because of an image pull.", Noun(len(all), "service")+" are down because of image pulls."), bad})
+	p.line("%s", painted{prose.ByCount(len(all), "1 service is down because of an image pull.", prose.Plural(len(all), "service")+" are down because of image pulls."), bad})
 	for i, d := range shownOf(p, all, limit.down, "stopped service") {
 		p.field("down", "%s", painted{d.sentence(p.style), bad})
 		if d.Cause == DownFailing && i < limit.downDetails {

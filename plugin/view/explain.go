@@ -9,6 +9,7 @@ import (
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/simulate/report"
 )
 
@@ -89,7 +90,7 @@ func ExplanationPage(w io.Writer, e Explanation, st Style) error {
 	p.steps(e.Steps)
 	for _, g := range e.Groups {
 		known := !g.Expected.IsZero() || g.Reason == string(core.RegistryBusy)
-		p.field("held", "%s for %s%s%s%s", Noun(g.Pods, "pod"), st.age(g.Since), painted{when(g.Reason != "", " ("+g.Reason+")"), warn},
+		p.field("held", "%s for %s%s%s%s", prose.Plural(g.Pods, "pod"), st.age(g.Since), painted{when(g.Reason != "", " ("+g.Reason+")"), warn},
 			when(known, ", starting "+st.starts(g.Reason, g.Expected)), when(g.Message != e.Message && g.Message != "", ": "+g.Message))
 	}
 	for _, f := range e.Failing {
@@ -141,9 +142,9 @@ func (e Explanation) waitsForPulls() bool { return e.Reason == string(core.Regis
 // failing adds a failing pull. With a held deletion or a pause, its effect is left out, because the page has said what Pace does.
 func (p *page) failing(f FailingPull, held *HeldDeletion, pause *Pause) {
 	class := f.Class + when(f.Kind != "", " ("+f.Kind+")")
-	pods := Noun(f.Pods, "pod") + ", container " + f.Container
+	pods := prose.Plural(f.Pods, "pod") + ", container " + f.Container
 	if held != nil && held.Failure != nil && held.Failure.Container == f.Container {
-		pods = Noun(f.Pods, "pre-pull pod") // the names of its containers, such as image-0, are not those of the workload
+		pods = prose.Plural(f.Pods, "pre-pull pod") // the names of its containers, such as image-0, are not those of the workload
 	}
 	p.field("failing", "%s  %s  %s", painted{class, bad}, dash(f.Image), pods)
 	p.field("cause", "%s", f.Text)

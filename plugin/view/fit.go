@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/pullpace/pace/plugin/lists"
 )
 
 const (
@@ -83,7 +85,7 @@ func (p *page) layOut(t table) (all []column) {
 // narrow takes movable columns out of a table until it fits the page, the widest first. With `-o wide` all stay.
 func (p *page) narrow(all []column) (kept, moved []column) {
 	kept = all
-	for p.width > 0 && !p.style.Wide && Sum(kept, func(c column) int { return c.width + len(gap) })-len(gap) > p.width {
+	for p.width > 0 && !p.style.Wide && lists.Sum(kept, func(c column) int { return c.width + len(gap) })-len(gap) > p.width {
 		widest := -1
 		for i, c := range kept {
 			if c.movable && (widest < 0 || c.width > kept[widest].width) {

@@ -3,13 +3,16 @@ package view
 import (
 	"fmt"
 	"strings"
+
+	"github.com/pullpace/pace/pacer/text/prose"
+	"github.com/pullpace/pace/plugin/lists"
 )
 
 // summary says how many workloads a scale-up would not guard, and what that costs.
 func (g *ScaleUpGuard) summary() string {
-	unguarded := Sum(g.Unguarded, func(u UnguardedWorkloads) int { return u.Workloads })
+	unguarded := lists.Sum(g.Unguarded, func(u UnguardedWorkloads) int { return u.Workloads })
 	return fmt.Sprintf("if nodes are added while pulls are short, Pace would not guard %d of %s, so %s pulls may be throttled",
-		unguarded, Noun(g.Workloads, "workload"), ByCount(unguarded, "its", "their"))
+		unguarded, prose.Plural(g.Workloads, "workload"), prose.ByCount(unguarded, "its", "their"))
 }
 
 // names returns "shop/api, shop/web and 12 more".

@@ -9,7 +9,9 @@ import (
 
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/quota"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/pacer/wording"
+	"github.com/pullpace/pace/plugin/lists"
 )
 
 // MergeHeld sums up the holds that have the same workload and reason. The result is sorted by namespace, workload and reason.
@@ -94,8 +96,8 @@ func causesOf(s Status) []*cause {
 
 // subject returns "20 pods of 3 workloads and 2 nodes".
 func (c *cause) subject() string {
-	pods := when(len(c.workloads) > 0, Noun(c.pods, "pod")+when(len(c.workloads) > 1, " of "+Noun(len(c.workloads), "workload")))
-	return joined(" and ", pods, when(c.steps > 0, Noun(c.steps, "rollout step")), when(c.nodes > 0, Noun(c.nodes, "node")))
+	pods := when(len(c.workloads) > 0, prose.Plural(c.pods, "pod")+when(len(c.workloads) > 1, " of "+prose.Plural(len(c.workloads), "workload")))
+	return joined(" and ", pods, when(c.steps > 0, prose.Plural(c.steps, "rollout step")), when(c.nodes > 0, prose.Plural(c.nodes, "node")))
 }
 
 // explanation returns the whole message of a single hold. The figures of one hold say nothing about several.
@@ -128,7 +130,7 @@ func (p *page) causes(all []*cause, limit statusLimits) {
 	shown := firstOf(all, limit.causes)
 	for _, c := range shown {
 		p.field("waiting", "%s%s: %s. %s", painted{c.subject(), bold}, painted{when(c.reason != "", " ("+c.reason+")"), warn},
-			strings.TrimSuffix(wording.Cut(c.explanation(), limit.text), "."), c.end(p.style))
+			strings.TrimSuffix(prose.Cut(c.explanation(), limit.text), "."), c.end(p.style))
 		if info, _ := core.Reason(c.reason).Info(); !slices.Contains(advised, c.reason) && len(advised) < limit.remedies {
 			advised = append(advised, c.reason)
 			p.optional("  remedy", cmp.Or(when(c.reason == string(core.WaitingForNode), "wait for the new nodes"), info.Remedy))
@@ -144,9 +146,9 @@ func (p *page) causes(all []*cause, limit statusLimits) {
 			for workload := range c.workloads {
 				total.workloads[workload] = true
 			}
-			reasons = AppendNew(reasons, cmp.Or(c.reason, "no reason yet"))
+			reasons = lists.AppendNew(reasons, cmp.Or(c.reason, "no reason yet"))
 		}
-		p.field("waiting", "%s, for %s: %s", total.subject(), Noun(len(rest), "other cause"), Few(reasons, 2))
+		p.field("waiting", "%s, for %s: %s", total.subject(), prose.Plural(len(rest), "other cause"), prose.Few(reasons, 2))
 	}
 }
 
@@ -173,7 +175,7 @@ func heldRowsOf(groups []HeldGroup) []heldRow {
 		row.Since = quota.Earlier(row.Since, g.Since)
 		row.Expected = laterOf(row.Expected, g.Expected)
 		if g.Reason != "" {
-			row.reasons = AppendNew(row.reasons, g.Reason)
+			row.reasons = lists.AppendNew(row.reasons, g.Reason)
 		}
 	}
 	slices.SortStableFunc(all, func(a, b heldRow) int { return a.Since.Compare(b.Since) })
@@ -190,9 +192,9 @@ func (p *page) heldWorkloads(all []heldRow, limit int) {
 		return []any{r.Namespace, name, pods, painted{dash(reason), warn}, st.age(r.Since), st.startsCell(reason, r.Expected)}
 	}))
 	if rest := all[len(shown):]; len(rest) > 0 {
-		pods := Sum(rest, func(r heldRow) int { return r.Pods })
-		workloads := cmp.Or(when(len(shown) > 0, "and "+Noun(len(rest), "more workload")), Noun(len(rest), "workload"))
-		p.line("%s%s (-o wide lists all)", workloads, when(pods > 0, " with "+Noun(pods, "pod")))
+		pods := lists.Sum(rest, func(r heldRow) int { return r.Pods })
+		workloads := cmp.Or(when(len(shown) > 0, "and "+prose.Plural(len(rest), "more workload")), prose.Plural(len(rest), "workload"))
+		p.line("%s%s (-o wide lists all)", workloads, when(pods > 0, " with "+prose.Plural(pods, "pod")))
 	}
 }
 
@@ -204,7 +206,7 @@ func (p *page) heldNodes(all []HeldNode, limit int) {
 		return []any{n.Name, painted{dash(n.Reason), warn}, st.age(n.Since), st.startsCell(n.Reason, n.Expected)}
 	}))
 	if more := len(all) - len(shown); more > 0 && len(shown) > 0 {
-		p.line("and %s (-o wide lists all)", Noun(more, "more node"))
+		p.line("and %s (-o wide lists all)", prose.Plural(more, "more node"))
 	}
 }
 

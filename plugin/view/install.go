@@ -5,6 +5,9 @@ import (
 	"fmt"
 	"io"
 	"strings"
+
+	"github.com/pullpace/pace/pacer/text/prose"
+	"github.com/pullpace/pace/plugin/lists"
 )
 
 // Install is the answer of `install`.
@@ -51,7 +54,7 @@ type Apart struct {
 
 // String returns " on 2 nodes in 2 zones", or nothing if no node is known.
 func (a Apart) String() string {
-	return when(a.Nodes > 0, " on "+Noun(a.Nodes, "node")+when(a.Zones > 0, " in "+Noun(a.Zones, "zone")))
+	return when(a.Nodes > 0, " on "+prose.Plural(a.Nodes, "node")+when(a.Zones > 0, " in "+prose.Plural(a.Zones, "zone")))
 }
 
 // Proof says how fast a dry-run pod got its gate, and through which webhook.
@@ -81,8 +84,8 @@ func (p *page) applied(objects []Applied) {
 // countChanges returns a summary such as "2 created, 43 unchanged".
 func countChanges(objects []Applied) string {
 	var parts []string
-	for _, change := range AppendNew(nil, Each(objects, func(a Applied) string { return a.Change })...) {
-		count := len(Where(objects, func(a Applied) bool { return a.Change == change }))
+	for _, change := range lists.AppendNew(nil, lists.Map(objects, func(a Applied) string { return a.Change })...) {
+		count := len(lists.Filter(objects, func(a Applied) bool { return a.Change == change }))
 		parts = append(parts, fmt.Sprint(count, " ", change))
 	}
 	return strings.Join(parts, ", ")
@@ -115,7 +118,7 @@ func InstallPage(w io.Writer, i Install, st Style) error {
 	case i.Mode == "Enforce":
 		meaning = "Pods in opted-in namespaces wait when a registry's quota is exhausted."
 	}
-	p.field("mode", "%s, %s opted in. %s", i.Mode, Noun(i.Namespaces, "namespace"), meaning)
+	p.field("mode", "%s, %s opted in. %s", i.Mode, prose.Plural(i.Namespaces, "namespace"), meaning)
 	p.repeated("note", i.Notes, warn)
 	p.field("monitoring", "kubectl apply -k https://github.com/pullpace/pace//manifests/monitoring (needs the Prometheus Operator)")
 	p.nextCommand("%s", joined("; ", when(i.FindsNone, "write a PullBudget for each registry to pace"),
@@ -135,13 +138,13 @@ func InstallPage(w io.Writer, i Install, st Style) error {
 
 // found lists the registries in use, and the PullBudgets for them.
 func (p *page) found(f *Found) {
-	verb, made := "wrote", len(Where(f.Budgets, func(b FoundBudget) bool { return b.Change != "kept" }))
+	verb, made := "wrote", len(lists.Filter(f.Budgets, func(b FoundBudget) bool { return b.Change != "kept" }))
 	if len(f.Budgets) > 0 && f.Budgets[0].Manifest != "" { // either all budgets have a manifest or none
 		verb = "would write"
 	}
-	p.field("found", "%s in %s: %s %s (%s)", Noun(f.Registries, "registry"), Noun(f.Pods, "pod"), verb, Noun(made, "PullBudget"), p.style.command("budget"))
+	p.field("found", "%s in %s: %s %s (%s)", prose.Plural(f.Registries, "registry"), prose.Plural(f.Pods, "pod"), verb, prose.Plural(made, "PullBudget"), p.style.command("budget"))
 	for _, b := range f.Budgets {
-		p.field(b.Change, "pullbudget/%s (%s, %s)%s", b.Name, b.Registry, Noun(b.Pods, "pod"), when(b.Why != "", ": "+b.Why))
+		p.field(b.Change, "pullbudget/%s (%s, %s)%s", b.Name, b.Registry, prose.Plural(b.Pods, "pod"), when(b.Why != "", ": "+b.Why))
 	}
 }
 
@@ -184,6 +187,6 @@ type Version struct {
 // VersionLine writes all versions in one line.
 func VersionLine(w io.Writer, v Version, st Style) error {
 	p := page{style: st}
-	p.line("client %s   controller %s   cluster %s (supported %s, tested on %s)%s", v.Client, v.Controller, v.Cluster, v.Supported, v.Tested, when(v.HeldNodes > 0, "   holds "+Noun(v.HeldNodes, "node")))
+	p.line("client %s   controller %s   cluster %s (supported %s, tested on %s)%s", v.Client, v.Controller, v.Cluster, v.Supported, v.Tested, when(v.HeldNodes > 0, "   holds "+prose.Plural(v.HeldNodes, "node")))
 	return p.flush(w)
 }

@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/pullpace/pace/internal/shell"
+	"github.com/pullpace/pace/pacer/text/prose"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/simulate/report"
 )
 
@@ -24,33 +26,35 @@ const maxNodeOnly = 3
 // LostSentence says which workloads need a lost image, and where its copies are. Every command uses these words.
 func LostSentence(i NodeOnlyImage, cause string) string {
 	text := cmp.Or(i.Image, "An image") + " can no longer be pulled" + when(cause != "", " ("+cause+")") +
-		", so " + cmp.Or(Few(i.Workloads, 3), "its pods") + " cannot start on a new node."
+		", so " + cmp.Or(prose.Few(i.Workloads, 3), "its pods") + " cannot start on a new node."
 	const always = "Because imagePullPolicy is Always, the next container restart fails even on a node with a copy."
 	return joined(" ", text, copiesSentence(i), when(i.Always, always))
 }
 
 func copiesSentence(i NodeOnlyImage) string {
-	last := "The last known " + ByCount(len(i.Nodes), "copy is", "copies are") + " on " + nodeNames(i.Nodes)
+	last := "The last known " + prose.ByCount(len(i.Nodes), "copy is", "copies are") + " on " + nodeNames(i.Nodes)
 	switch {
 	case len(i.Nodes) == 0:
 		return ""
 	case i.LastCopies:
-		return last + ", and will be deleted with " + ByCount(len(i.Nodes), "that node.", "these nodes.")
+		return last + ", and will be deleted with " + prose.ByCount(len(i.Nodes), "that node.", "these nodes.")
 	case len(i.ReplacedNodes) == 0:
 		return last + "."
 	}
-	remaining := Where(i.Nodes, func(node string) bool { return !slices.Contains(i.ReplacedNodes, node) })
-	return "The " + ByCount(len(i.ReplacedNodes), "copy", "copies") + " on " + nodeNames(i.ReplacedNodes) + " will be deleted, but " +
-		ByCount(len(remaining), "another remains", "others remain") + " on " + nodeNames(remaining) + "."
+	remaining := lists.Filter(i.Nodes, func(node string) bool { return !slices.Contains(i.ReplacedNodes, node) })
+	return "The " + prose.ByCount(len(i.ReplacedNodes), "copy", "copies") + " on " + nodeNames(i.ReplacedNodes) + " will be deleted, but " +
+		prose.ByCount(len(remaining), "another remains", "others remain") + " on " + nodeNames(remaining) + "."
 }
 
 // PreloadedSentence says that new nodes need an image that no kubelet pulls.
 func PreloadedSentence(i NodeOnlyImage) string {
 	return "New nodes must already have " + cmp.Or(i.Image, "an image") + ", because its imagePullPolicy is Never. Otherwise " +
-		cmp.Or(Few(i.Workloads, 3), "its pods") + " cannot start there." + when(len(i.Nodes) > 0, " It now runs on "+nodeNames(i.Nodes)+".")
+		cmp.Or(prose.Few(i.Workloads, 3), "its pods") + " cannot start there." + when(len(i.Nodes) > 0, " It now runs on "+nodeNames(i.Nodes)+".")
 }
 
-func nodeNames(nodes []string) string { return ByCount(len(nodes), "node ", "nodes ") + Few(nodes, 3) }
+func nodeNames(nodes []string) string {
+	return prose.ByCount(len(nodes), "node ", "nodes ") + prose.Few(nodes, 3)
+}
 
 // AuditArguments returns the arguments of the command that shows how to save lost images. They name the namespace if there is
 // only one, because the reader may lack permissions for the others.
@@ -59,7 +63,7 @@ func AuditArguments(lost []NodeOnlyImage) string {
 	for _, image := range lost {
 		for _, workload := range image.Workloads {
 			namespace, _, _ := strings.Cut(workload, "/")
-			namespaces = AppendNew(namespaces, namespace)
+			namespaces = lists.AppendNew(namespaces, namespace)
 		}
 	}
 	if len(namespaces) == 1 {
@@ -98,17 +102,17 @@ func (p *page) imageSummaries(name string, images []NodeOnlyImage, limit int, co
 		p.write(fieldWidth, p.named(name, "")+p.whole(painted{image.Summary, colour})) // a cut would hide the nodes
 	}
 	if more := len(images) - len(shown); more > 0 {
-		p.field(when(limit == 0, name), "%s (-o wide lists all)", Noun(more, when(limit > 0, "more ")+"image"))
+		p.field(when(limit == 0, name), "%s (-o wide lists all)", prose.Plural(more, when(limit > 0, "more ")+"image"))
 	}
 }
 
 // lastCopiesOn warns against deleting machines that have the last copies of a lost image.
 func (p *page) lastCopiesOn(nodes []string, lost []NodeOnlyImage) {
-	atStake := Where(lost, func(i NodeOnlyImage) bool {
+	atStake := lists.Filter(lost, func(i NodeOnlyImage) bool {
 		return i.LastCopies && slices.ContainsFunc(i.Nodes, func(node string) bool { return slices.Contains(nodes, node) })
 	})
 	if len(atStake) > 0 {
-		names := Few(Each(atStake, func(i NodeOnlyImage) string { return i.Image }), maxNodeOnly)
+		names := prose.Few(lists.Map(atStake, func(i NodeOnlyImage) string { return i.Image }), maxNodeOnly)
 		p.line("%s", painted{"When the drain began, the old nodes had the last known copies of " + names + ". Make sure that a registry has a copy before you delete them.", bad})
 	}
 }

@@ -2,6 +2,9 @@ package view
 
 import (
 	"io"
+
+	"github.com/pullpace/pace/pacer/text/prose"
+	"github.com/pullpace/pace/plugin/lists"
 )
 
 // The results of a mirror test, for one node or for all.
@@ -46,8 +49,8 @@ type MirrorNode struct {
 
 // Names returns the nodes that bypass the mirror.
 func (c MirrorCheck) Names() []string {
-	bypassing := Where(c.Nodes, func(n MirrorNode) bool { return n.Result == MirrorBypassed })
-	return Each(bypassing, func(n MirrorNode) string { return "node/" + n.Name })
+	bypassing := lists.Filter(c.Nodes, func(n MirrorNode) bool { return n.Result == MirrorBypassed })
+	return lists.Map(bypassing, func(n MirrorNode) string { return "node/" + n.Name })
 }
 
 // MirrorCheckPage shows which nodes use a mirror.
@@ -57,7 +60,7 @@ func MirrorCheckPage(w io.Writer, c MirrorCheck, st Style) error {
 	p.line("%s  %s", verdict, painted{c.Summary, bold})
 	p.section(rows([]string{"NODE", "POOL", "MIRROR", "EVIDENCE"}, c.Nodes, func(n MirrorNode) []any { return []any{n.Name, n.Pool, n.Result, n.Evidence} }))
 	if c.Untested > 0 {
-		p.field("not tested", "%s: not Ready, held, Windows, or beyond --nodes", Noun(c.Untested, "node"))
+		p.field("not tested", "%s: not Ready, held, Windows, or beyond --nodes", prose.Plural(c.Untested, "node"))
 	}
 	if c.Configuration != "" {
 		p.blank()

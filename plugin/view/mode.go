@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/pullpace/pace/internal/shell"
+	"github.com/pullpace/pace/pacer/text/prose"
+	"github.com/pullpace/pace/plugin/lists"
 )
 
 // Mode is the answer of `mode`.
@@ -77,7 +79,7 @@ type Holds struct {
 
 // String lists the counts above zero.
 func (h Holds) String() string {
-	counted := func(n int, noun string) string { return when(n > 0, Noun(n, noun)) }
+	counted := func(n int, noun string) string { return when(n > 0, prose.Plural(n, noun)) }
 	return joined(", ", counted(h.Pods, "pod"), counted(h.Deletions, "deletion"), counted(h.Nodes, "node"),
 		counted(h.Deployments, "Deployment"), counted(h.NodePools, "NodePool"))
 }
@@ -102,7 +104,7 @@ func (r PolicyMode) namespaces(limit int) string {
 	if r.Namespaces == nil {
 		return "not known"
 	}
-	return cmp.Or(Few(r.Namespaces, limit), "none")
+	return cmp.Or(prose.Few(r.Namespaces, limit), "none")
 }
 
 // ModePlanPage shows what the requested mode will change.
@@ -126,11 +128,11 @@ func (p *page) endingHolds(m Mode) {
 	h := *m.Held
 	p.line("In %s mode, Pace holds and evicts no pods%s.", m.Requested, when(m.Requested == "Shadow", ", and only reports which pods would wait"))
 	p.optional("held", when(h == Holds{} && len(m.Unknown) == 0, "nothing is held now"))
-	p.optional("pods", when(h.Pods > 0, Noun(h.Pods, "held pod")+" will be released at once. The registry may throttle their pulls (429)"), warn)
-	p.optional("deletions", when(h.Deletions > 0, Noun(h.Deletions, "old pod")+" that Pace keeps running will be deleted by "+ByCount(h.Deletions, "its rollout", "their rollouts")+". Services may then be down until the new pods can pull"), warn)
-	p.optional("nodes", when(h.Nodes > 0, Noun(h.Nodes, "node")+" will lose Pace's taint"))
-	p.optional("deployments", when(h.Deployments > 0, Noun(h.Deployments, "Deployment")+" will get the original strategy and deadline back, and may then delete old pods before new ones are ready"), warn)
-	p.optional("nodepools", when(h.NodePools > 0, Noun(h.NodePools, "NodePool")+" will lose Pace's disruption budget"))
+	p.optional("pods", when(h.Pods > 0, prose.Plural(h.Pods, "held pod")+" will be released at once. The registry may throttle their pulls (429)"), warn)
+	p.optional("deletions", when(h.Deletions > 0, prose.Plural(h.Deletions, "old pod")+" that Pace keeps running will be deleted by "+prose.ByCount(h.Deletions, "its rollout", "their rollouts")+". Services may then be down until the new pods can pull"), warn)
+	p.optional("nodes", when(h.Nodes > 0, prose.Plural(h.Nodes, "node")+" will lose Pace's taint"))
+	p.optional("deployments", when(h.Deployments > 0, prose.Plural(h.Deployments, "Deployment")+" will get the original strategy and deadline back, and may then delete old pods before new ones are ready"), warn)
+	p.optional("nodepools", when(h.NodePools > 0, prose.Plural(h.NodePools, "NodePool")+" will lose Pace's disruption budget"))
 	p.field("running", "no %srunning pod is restarted, so packed workloads stay packed until their next rollout", when(h.Deletions > 0, "other "))
 }
 
@@ -200,7 +202,7 @@ func (p *page) managed(m Mode) {
 		}
 		p.line("%s", painted{fmt.Sprintf("Nothing was changed, because %s manages PacePolicy %s.", r.Manager.name(), r.Name), warn})
 		p.field("set", "%s", r.Manager.setting(m.Requested))
-		commands = AppendNew(commands, r.Manager.Suspend)
+		commands = lists.AppendNew(commands, r.Manager.Suspend)
 	}
 	if m.Requested == "Enforce" {
 		return // nobody needs that in an emergency

@@ -1,6 +1,10 @@
 package view
 
-import "cmp"
+import (
+	"cmp"
+
+	"github.com/pullpace/pace/pacer/text/prose"
+)
 
 // Effects is what a PacePolicy does in Enforce mode, given its settings and the controller's permissions.
 type Effects struct {
@@ -55,7 +59,7 @@ func (p *page) effects(r PolicyMode) {
 		p.field("pre-pulls", "%s", e.prePulls())
 		return
 	}
-	p.field("registries", "%s", cmp.Or(Few(e.Registries, namespacesListed), "none has a PullBudget yet"))
+	p.field("registries", "%s", cmp.Or(prose.Few(e.Registries, namespacesListed), "none has a PullBudget yet"))
 	p.field("pods", "while pulls are short, new pods wait for up to %s%s", seconds(e.MaxHoldSeconds), when(e.Steers, ", or are packed onto nodes that have their image"))
 	p.optional("deployments", map[string]string{
 		"SurgeOnly": "maxUnavailable and progressDeadlineSeconds are overridden while new pods wait",
@@ -78,7 +82,7 @@ func (p *page) effects(r PolicyMode) {
 
 func (p *page) holdsOfDeletions(e *Effects) {
 	p.optional("deletions", e.deletions(), warn)
-	p.optional("operators", when(len(e.Operators) > 0, "the same applies if these ServiceAccounts delete or evict an outdated pod of an OnDelete StatefulSet: "+Few(e.Operators, namespacesListed)), warn)
+	p.optional("operators", when(len(e.Operators) > 0, "the same applies if these ServiceAccounts delete or evict an outdated pod of an OnDelete StatefulSet: "+prose.Few(e.Operators, namespacesListed)), warn)
 	p.optional("kube-system", when(e.KubeSystem, "if it is opted in, the same applies to its DaemonSets with the annotation pullpace.dev/pull-first=Always"), warn)
 	p.optional("drains", when(e.DrainHoldSeconds > 0, "evictions from a drained node may be denied for up to "+seconds(e.DrainHoldSeconds)+", until other nodes have the pods' images"), warn)
 }

@@ -7,7 +7,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/pacer/wording"
+	"github.com/pullpace/pace/plugin/lists"
 )
 
 const (
@@ -61,21 +63,21 @@ func (t Tree) opening(st Style) (sentences []string) {
 }
 
 func (t Tree) counts() string {
-	old := len(Where(t.Old, func(p TreePod) bool { return p.State == TreeOld })) + len(t.kept())
+	old := len(lists.Filter(t.Old, func(p TreePod) bool { return p.State == TreeOld })) + len(t.kept())
 	wave := t.wave()
-	return fmt.Sprintf("%d of %s %s ready", t.progress().Ready, Noun(t.Wanted, "new pod"), ByCount(t.Wanted, "is", "are")) +
-		when(old > 0, ", and "+Noun(old, "old pod")+ByCount(old, " remains", " remain")) + when(wave != "", " ("+wave+")") + "."
+	return fmt.Sprintf("%d of %s %s ready", t.progress().Ready, prose.Plural(t.Wanted, "new pod"), prose.ByCount(t.Wanted, "is", "are")) +
+		when(old > 0, ", and "+prose.Plural(old, "old pod")+prose.ByCount(old, " remains", " remain")) + when(wave != "", " ("+wave+")") + "."
 }
 
 // runs says which images a complete workload runs.
 func (t Tree) runs() string {
-	return Noun(t.Wanted, "pod") + ByCount(t.Wanted, " runs ", " run ") + Enumerate(t.Images, "and")
+	return prose.Plural(t.Wanted, "pod") + prose.ByCount(t.Wanted, " runs ", " run ") + prose.Enumerate(t.Images, "and")
 }
 
 // trouble says why the rollout does not simply go on. key changes when that is worth new sentences, and is empty if there is none.
 func (t Tree) trouble(st Style) (key string, sentences []string) {
 	r := cmp.Or(t.Rollout, &Rollout{})
-	failing := len(Where(t.Pods(), func(p TreePod) bool { return p.State == TreeFailing || p.State == TreeThrottled }))
+	failing := len(lists.Filter(t.Pods(), func(p TreePod) bool { return p.State == TreeFailing || p.State == TreeThrottled }))
 	switch d := t.HeldDeletion; {
 	case t.State == Failed:
 		return Failed, []string{"The rollout has failed: " + asSentence(r.Message)}
@@ -96,7 +98,7 @@ func (t Tree) trouble(st Style) (key string, sentences []string) {
 	case r.Reason != "" && d == nil && !isWave(r.Reason):
 		return r.Reason, []string{joined(" ", "Waiting ("+r.Reason+"): "+asSentence(wording.WithoutDemand(r.Message)), t.nextStart(st))}
 	case failing > 0:
-		return "failing", []string{Noun(failing, "pod") + ByCount(failing, " fails", " fail") + " to pull. The kubelet says: " + endOf(t.Kubelet)}
+		return "failing", []string{prose.Plural(failing, "pod") + prose.ByCount(failing, " fails", " fail") + " to pull. The kubelet says: " + endOf(t.Kubelet)}
 	}
 	return "", nil
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/pullpace/pace/internal/shell"
+	"github.com/pullpace/pace/pacer/text/prose"
 )
 
 // NodeCost is the answer of `cost nodepool/NAME`: the price of new nodes.
@@ -59,12 +60,12 @@ func (c NodeCost) Least() *int64 { return Cost{Accounts: c.Accounts}.Least() }
 func NodeCostPage(w io.Writer, c NodeCost, st Style) error {
 	p := fitted(st)
 	p.nodeCostHeadline(c)
-	p.line("nodepool/%s  %s to add, %d existing (%s); estimated by the %s", c.NodePool, Noun(c.Nodes, "node"), c.Present, c.By, estimator(c.Source))
+	p.line("nodepool/%s  %s to add, %d existing (%s); estimated by the %s", c.NodePool, prose.Plural(c.Nodes, "node"), c.Present, c.By, estimator(c.Source))
 	p.nodeOnlySection(c.NodeOnlyImages)
 	p.blank()
 	t := table{heads: []string{"IMAGE", "?>COLD NODES", "?>UNITS", "?FOR", "?ACCOUNT", "?WHY"}}
 	for _, i := range c.Images {
-		t.row(i.Image, i.ColdNodes, i.Units, Few(i.Workloads, 2), dash(i.Account), plainWhy(i.Why))
+		t.row(i.Image, i.ColdNodes, i.Units, prose.Few(i.Workloads, 2), dash(i.Account), plainWhy(i.Why))
 	}
 	if len(c.Images) > 1 {
 		t.row("total", "", c.Total(), "", "", "")
@@ -72,7 +73,7 @@ func NodeCostPage(w io.Writer, c NodeCost, st Style) error {
 	p.table(t)
 	p.blank()
 	if c.Upgrade {
-		p.field("pods", "%s move%s to the new nodes, which the estimate includes", Noun(c.MovingPods, "pod"), when(c.MovingPods == 1, "s"))
+		p.field("pods", "%s move%s to the new nodes, which the estimate includes", prose.Plural(c.MovingPods, "pod"), when(c.MovingPods == 1, "s"))
 		p.optional("pace it", c.stepwiseAdvice())
 		p.optional("simulated", c.Simulated.String())
 		if c.Simulated != nil {
@@ -84,7 +85,7 @@ func NodeCostPage(w io.Writer, c NodeCost, st Style) error {
 	case c.WaitingPods == 0:
 		p.field("pods", "no pods are pending for this pool. The estimate excludes pods that are created later")
 	default:
-		p.field("pods", "the estimate includes %s pending for this pool, but not pods that are created later", Noun(c.WaitingPods, "pod"))
+		p.field("pods", "the estimate includes %s pending for this pool, but not pods that are created later", prose.Plural(c.WaitingPods, "pod"))
 	}
 	p.accounts(c.Accounts)
 	if c.Room != nil && *c.Room < int64(c.Nodes) {
@@ -113,10 +114,10 @@ func (p *page) nodeCostHeadline(c NodeCost) {
 		p.line("%s  %s", verdict(c.Verdict), painted{c.summary(p.style), bold})
 		return
 	}
-	p.line("%s  %s", painted{"LOST IMAGE", bad}, painted{"some pods cannot start on new nodes, because " + Noun(len(c.LostImages), "image") + " can no longer be pulled", bold})
+	p.line("%s  %s", painted{"LOST IMAGE", bad}, painted{"some pods cannot start on new nodes, because " + prose.Plural(len(c.LostImages), "image") + " can no longer be pulled", bold})
 	quota := c.summary(p.style)
 	if c.Verdict == "allow" {
-		quota = unitsText(c.Total()) + " of quota for " + Noun(c.Nodes, "node") + "; the quota is sufficient"
+		quota = unitsText(c.Total()) + " of quota for " + prose.Plural(c.Nodes, "node") + "; the quota is sufficient"
 	}
 	p.line("%s", quota)
 }
@@ -143,24 +144,24 @@ func (c NodeCost) stepwiseAdvice() string {
 	}[c.By]
 	switch {
 	case c.By == Karpenter:
-		return Noun(n, "node") + " at a time, as the quota allows. Pace enforces this limit for Karpenter if a PacePolicy sets nodes.pauseDisruption: true"
+		return prose.Plural(n, "node") + " at a time, as the quota allows. Pace enforces this limit for Karpenter if a PacePolicy sets nodes.pauseDisruption: true"
 	case how == "":
-		return fmt.Sprintf("replace %s at a time", Noun(n, "node"))
+		return fmt.Sprintf("replace %s at a time", prose.Plural(n, "node"))
 	}
-	advice := Noun(n, "node") + " at a time: `" + shell.Command(how, c.NodePool, n) + "`"
+	advice := prose.Plural(n, "node") + " at a time: `" + shell.Command(how, c.NodePool, n) + "`"
 	// "Managed node group update phases" in the user guide of EKS: the scale-up phase.
 	return advice + when(strings.Contains(how, "aws eks"), ". However, EKS first adds up to two nodes per zone at once, which is 6 in 3 zones")
 }
 
 func (c NodeCost) summary(st Style) string {
-	text := unitsText(c.Total()) + " of quota for " + Noun(c.Nodes, "node")
+	text := unitsText(c.Total()) + " of quota for " + prose.Plural(c.Nodes, "node")
 	switch {
 	case c.Verdict == "allow":
 		return text + "; all can start now"
 	case c.Verdict != "hold":
 		return text + "; it is not known whether they can start now"
 	case c.Reason == ExceedsRateLimit:
-		return "pulls would be throttled: replacing " + Noun(c.Simulated.Nodes, "node") + " takes " + c.Simulated.demand()
+		return "pulls would be throttled: replacing " + prose.Plural(c.Simulated.Nodes, "node") + " takes " + c.Simulated.demand()
 	case c.Now == nil || *c.Now == 0:
 		return text + "; none can start now, and the last can start " + st.expected(c.Finish)
 	}
@@ -192,7 +193,7 @@ func NodesCheckPage(w io.Writer, c NodesCheck, st Style) error {
 	if c.Now != nil {
 		allowedNow = fmt.Sprint(*c.Now)
 	}
-	p.line("%s  %s  now %s of %s, need %s, free %s, expected %s", c.Decision, dash(c.Reason), allowedNow, Noun(c.Nodes, "node"), c.Need, number(c.Free), st.expected(c.Expected))
+	p.line("%s  %s  now %s of %s, need %s, free %s, expected %s", c.Decision, dash(c.Reason), allowedNow, prose.Plural(c.Nodes, "node"), c.Need, number(c.Free), st.expected(c.Expected))
 	p.optional("binds", c.Binds)
 	p.repeated("unknown", c.Unknown, warn)
 	advice := fitted(st) // scripts read the lines above, so only these are wrapped

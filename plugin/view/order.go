@@ -3,6 +3,8 @@ package view
 import (
 	"cmp"
 	"io"
+
+	"github.com/pullpace/pace/pacer/text/prose"
 )
 
 // Order is the answer of pause, resume and release.
@@ -35,7 +37,7 @@ func OrderPage(w io.Writer, o Order, st Style) error {
 		p.line("%s%s %s%s", object.Object, when(object.Namespace != "", " in "+object.Namespace), object.Change, when(o.DryRun, " (dry run)"))
 		p.optional("", object.Note)
 		if object.Change == "released" && object.Deletions > 0 {
-			p.field("risk", "The rollout now deletes %s, so the service may be down until the new pods have pulled their images.", Noun(object.Deletions, "old pod"))
+			p.field("risk", "The rollout now deletes %s, so the service may be down until the new pods have pulled their images.", prose.Plural(object.Deletions, "old pod"))
 		} else if object.Change == "released" {
 			p.field("risk", "The registry may throttle these pulls, which opens the circuit breaker for all workloads that use the same registry account.%s", when(!object.Expected.IsZero(), " More quota is expected "+st.expected(object.Expected)+"."))
 		} else if !object.Expected.IsZero() {

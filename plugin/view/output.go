@@ -16,6 +16,8 @@ import (
 
 	"github.com/pullpace/pace/internal/redact"
 	"github.com/pullpace/pace/pacer/core/quota"
+	"github.com/pullpace/pace/pacer/text/prose"
+	"github.com/pullpace/pace/plugin/lists"
 )
 
 // JSON prints a model indented. Control characters are escaped because a terminal would obey them. They can only
@@ -79,7 +81,7 @@ type line struct{ strings.Builder }
 // add takes keys and values in turn. It leaves out empty values, and quotes those with a space, a quote or a "=".
 func (l *line) add(pairs ...any) {
 	for pair := range slices.Chunk(pairs, 2) {
-		value := Clean(fmt.Sprint(pair[1]))
+		value := prose.Clean(fmt.Sprint(pair[1]))
 		if strings.ContainsAny(value, " \"=") {
 			value = strconv.Quote(value)
 		}
@@ -109,10 +111,12 @@ func (s Style) scriptWindow(w Window) string {
 
 // The Names of an answer are what `-o name` prints.
 
-func (a Audit) Names() []string { return Each(a.Images, func(i LostImage) string { return i.Image }) }
+func (a Audit) Names() []string {
+	return lists.Map(a.Images, func(i LostImage) string { return i.Image })
+}
 
 func (b Budgets) Names() []string {
-	return Each(b.Items, func(i Budget) string { return "pullbudget.pullpace.dev/" + i.Name })
+	return lists.Map(b.Items, func(i Budget) string { return "pullbudget.pullpace.dev/" + i.Name })
 }
 
 func (c Check) Names() []string { return []string{c.Workload} }
@@ -120,25 +124,25 @@ func (c Check) Names() []string { return []string{c.Workload} }
 func (c Cost) Names() []string { return []string{c.Workload} }
 
 func (d Defaulted) Names() []string {
-	return Each(d.Fields, func(f DefaultedField) string { return f.Field })
+	return lists.Map(d.Fields, func(f DefaultedField) string { return f.Field })
 }
 
 func (d Diagnosis) Names() []string {
-	return Each(d.Findings, func(f Finding) string { return strings.TrimSuffix(f.Check+"/"+f.Registry, "/") })
+	return lists.Map(d.Findings, func(f Finding) string { return strings.TrimSuffix(f.Check+"/"+f.Registry, "/") })
 }
 
 func (e Explanation) Names() []string { return []string{e.Object} }
 
 func (c FilesCost) Names() []string {
-	return slices.Concat(Each(c.Registries, func(r FilesRegistry) []string { return r.Images })...)
+	return slices.Concat(lists.Map(c.Registries, func(r FilesRegistry) []string { return r.Images })...)
 }
 
 func (f Fix) Names() []string { return []string{fmt.Sprintf("%d/%s", f.Number, f.Kind)} }
 
-func (i Install) Names() []string { return Each(i.Objects, Applied.name) }
+func (i Install) Names() []string { return lists.Map(i.Objects, Applied.name) }
 
 func (m Mode) Names() []string {
-	return Each(m.Policies, func(p PolicyMode) string { return "pacepolicy.pullpace.dev/" + p.Name })
+	return lists.Map(m.Policies, func(p PolicyMode) string { return "pacepolicy.pullpace.dev/" + p.Name })
 }
 
 func (c NodeCost) Names() []string { return []string{"nodepool/" + c.NodePool} }
@@ -146,13 +150,15 @@ func (c NodeCost) Names() []string { return []string{"nodepool/" + c.NodePool} }
 func (c NodesCheck) Names() []string { return []string{"nodepool/" + c.Pool} }
 
 func (u NodesUpgrade) Names() []string {
-	return Each(u.Nodes, func(n OldNode) string { return "node/" + n.Name })
+	return lists.Map(u.Nodes, func(n OldNode) string { return "node/" + n.Name })
 }
 
-func (o Order) Names() []string { return Each(o.Objects, func(o Ordered) string { return o.Object }) }
+func (o Order) Names() []string {
+	return lists.Map(o.Objects, func(o Ordered) string { return o.Object })
+}
 
 func (p Permissions) Names() []string {
-	return Each(p.Rules, func(r Permission) string { return r.Who + "/" + r.Resource })
+	return lists.Map(p.Rules, func(r Permission) string { return r.Who + "/" + r.Resource })
 }
 
 func (p PrePull) Names() []string { return []string{"prepull.pullpace.dev/" + p.Name} }
@@ -164,27 +170,27 @@ func (r Replay) Names() []string { return []string{r.File} }
 func (r Rollout) Names() []string { return []string{r.Workload} }
 
 func (s Shadow) Names() []string {
-	return Each(s.Policies, func(p string) string { return "pacepolicy.pullpace.dev/" + p })
+	return lists.Map(s.Policies, func(p string) string { return "pacepolicy.pullpace.dev/" + p })
 }
 
 func (s Solution) Names() []string { return strings.Fields(s.Answer) }
 
 func (s Status) Names() []string {
-	names := Each(s.Held, func(g HeldGroup) string { return g.Namespace + "/" + g.Workload })
-	names = AppendNew(names, Each(s.Paused, func(p Pause) string { return p.Namespace + "/" + p.Workload })...)
-	return AppendNew(names, Each(s.HeldDeletions, func(d HeldDeletion) string { return d.Namespace + "/" + d.Workload })...)
+	names := lists.Map(s.Held, func(g HeldGroup) string { return g.Namespace + "/" + g.Workload })
+	names = lists.AppendNew(names, lists.Map(s.Paused, func(p Pause) string { return p.Namespace + "/" + p.Workload })...)
+	return lists.AppendNew(names, lists.Map(s.HeldDeletions, func(d HeldDeletion) string { return d.Namespace + "/" + d.Workload })...)
 }
 
-func (s Stories) Names() []string { return Each(s.Items, func(s Story) string { return s.Name }) }
+func (s Stories) Names() []string { return lists.Map(s.Items, func(s Story) string { return s.Name }) }
 
 func (s Sweep) Names() []string {
-	return Each(s.Points, func(p SweepPoint) string { return strings.Join(p.Values, ",") })
+	return lists.Map(s.Points, func(p SweepPoint) string { return strings.Join(p.Values, ",") })
 }
 
-func (u Uninstall) Names() []string { return Each(u.Deleted, Applied.name) }
+func (u Uninstall) Names() []string { return lists.Map(u.Deleted, Applied.name) }
 
 func (u Unread) Names() []string {
-	return Each(u.Registries, func(r UnreadRegistry) string { return r.Registry })
+	return lists.Map(u.Registries, func(r UnreadRegistry) string { return r.Registry })
 }
 
 func (v Version) Names() []string { return []string{v.Client} }

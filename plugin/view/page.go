@@ -2,7 +2,7 @@
 //
 // Every view is a pure function of a model and a [Style]: `func(io.Writer, Model, Style) error`. `-o json` and
 // `-o yaml` print the same models, so their JSON field names are API. Strings of a model come from the cluster and
-// may be hostile: everything that is printed goes through [Clean].
+// may be hostile: everything that is printed goes through [prose.Clean].
 //
 // What it does not do: it reads no cluster, no clock, no environment and no terminal. The caller puts what it knows
 // about them into the Style.
@@ -12,10 +12,10 @@ import (
 	"cmp"
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 
-	"github.com/pullpace/pace/pacer/wording"
+	"github.com/pullpace/pace/pacer/text/prose"
+	"github.com/pullpace/pace/plugin/lists"
 )
 
 // page collects the text of a view.
@@ -38,7 +38,7 @@ type table struct {
 
 // format is fmt.Sprintf with cleaned arguments. The format is never from the cluster.
 func (p *page) format(format string, args ...any) string {
-	return fmt.Sprintf(format, Each(args, p.style.cleanArg)...)
+	return fmt.Sprintf(format, lists.Map(args, p.style.cleanArg)...)
 }
 
 // write adds a formatted text. If it has to be wrapped, the further lines are indented.
@@ -64,7 +64,7 @@ func (p *page) field(name, format string, args ...any) {
 // commandField adds a field that is never wrapped or shortened, so that it can be pasted into a shell.
 func (p *page) commandField(name, format string, args ...any) {
 	command := fmt.Sprintf(format, args...)
-	p.text.WriteString(p.named(name, "") + wording.Cut(command, len(command)) + "\n")
+	p.text.WriteString(p.named(name, "") + prose.Cut(command, len(command)) + "\n")
 }
 
 // optional adds a field unless its text is empty.
@@ -93,7 +93,7 @@ func (p *page) flush(w io.Writer) error {
 func (t *table) row(cells ...any) { t.rows = append(t.rows, cells) }
 
 func rows[T any](heads []string, list []T, cells func(T) []any) table {
-	return table{heads: heads, rows: Each(list, cells)}
+	return table{heads: heads, rows: lists.Map(list, cells)}
 }
 
 // withNotes returns the table with a text below each row.
@@ -108,54 +108,4 @@ func (p *page) section(t table) {
 		p.blank()
 		p.table(t)
 	}
-}
-
-// Noun returns a count with its noun: "1 pod", "2 pods".
-func Noun[N int | int32 | int64](n N, one string) string { return wording.Plural(n, one) }
-
-// ByCount returns the words that go with a count: "has" for 1, else "have".
-func ByCount[N int | int32](n N, one, several string) string { return wording.ByCount(n, one, several) }
-
-// Few returns the first names up to the limit, and says how many more there are.
-func Few(names []string, limit int) string { return wording.Few(names, limit) }
-
-// Each converts every item of a list. The result is never nil, so JSON prints [] and not null.
-func Each[From, To any](list []From, convert func(From) To) []To {
-	out := make([]To, 0, len(list))
-	for _, item := range list {
-		out = append(out, convert(item))
-	}
-	return out
-}
-
-// Where returns the items that match, in a list of their own.
-func Where[T any](list []T, matches func(T) bool) []T {
-	return slices.DeleteFunc(slices.Clone(list), func(item T) bool { return !matches(item) })
-}
-
-// Sum adds up a figure of every item of a list.
-func Sum[T any, N int | int64](list []T, figure func(T) N) (sum N) {
-	for _, item := range list {
-		sum += figure(item)
-	}
-	return sum
-}
-
-// Enumerate joins words as in "a, b and c".
-func Enumerate(words []string, conjunction string) string {
-	last := len(words) - 1
-	if last < 1 {
-		return strings.Join(words, "")
-	}
-	return strings.Join(words[:last], ", ") + " " + conjunction + " " + words[last]
-}
-
-// AppendNew appends the items that a list does not have yet.
-func AppendNew[T comparable](list []T, items ...T) []T {
-	for _, item := range items {
-		if !slices.Contains(list, item) {
-			list = append(list, item)
-		}
-	}
-	return list
 }

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/pullpace/pace/pacer/core"
-	"github.com/pullpace/pace/pacer/wording"
+	"github.com/pullpace/pace/pacer/text/prose"
 )
 
 // Pause describes a rollout that Pace has paused because its pulls fail.
@@ -35,7 +35,7 @@ func (p *Pause) same(next *Pause) bool {
 
 // why returns as many whole clauses of the message as fit. The cause comes first in it, and the kubelet's words last.
 func (p Pause) why(limit int) string {
-	text := wording.Cut(p.Message, limit)
+	text := prose.Cut(p.Message, limit)
 	if end := max(strings.LastIndex(text, "; "), strings.LastIndex(text, ". ")); len(p.Message) > limit && end > 0 {
 		text = text[:end]
 	}

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/pullpace/pace/pacer/text/prose"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/simulate/report"
 )
 
@@ -82,7 +84,7 @@ func PlanPage(w io.Writer, plan Plan, st Style) error {
 	p.unabridgedField("uncertain", strings.TrimPrefix(plan.Uncertainty, "Uncertain: "))
 	if choices := plan.Result.Choices(); st.Wide || hasRecommendation(choices) || plan.Declaration != nil || plan.Policy != nil {
 		mark := cmp.Or(when(plan.Result.FailsForLostImages(), " (do next)"), doFirst)
-		p.section(remedyTable(Where(choices, func(c report.Choice) bool { return st.Wide || !c.Minor }), mark, false))
+		p.section(remedyTable(lists.Filter(choices, func(c report.Choice) bool { return st.Wide || !c.Minor }), mark, false))
 	}
 	if st.Wide {
 		p.blank()
@@ -101,7 +103,7 @@ func PlanPage(w io.Writer, plan Plan, st Style) error {
 	}
 	if !st.Wide {
 		hidden := len(plan.Missing) - len(missing) + len(rest)
-		p.field("more", "-o wide shows %s; --html FILE writes a report", cmp.Or(when(hidden > 0, Noun(hidden, "more assumption")), "all details"))
+		p.field("more", "-o wide shows %s; --html FILE writes a report", cmp.Or(when(hidden > 0, prose.Plural(hidden, "more assumption")), "all details"))
 		return p.flush(w)
 	}
 	p.input(plan.Input)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/simulate/report"
 )
 
@@ -38,7 +39,7 @@ func (p *page) inputList(title string, entries []report.InputEntry) {
 		where := e.Source + when(e.Line > 0, fmt.Sprint(":", e.Line))
 		what := e.Name + when(e.Namespace != "", " in "+e.Namespace)
 		code := when(e.Code != "", " ("+e.Code+when(e.Accepted, ", accepted")+")")
-		parts := Where([]string{where, what, e.Reason + code}, func(part string) bool { return part != "" })
+		parts := lists.Filter([]string{where, what, e.Reason + code}, func(part string) bool { return part != "" })
 		p.write(2*minIndent, strings.Repeat(" ", minIndent)+p.whole(painted{text: strings.Join(parts, ": ")}))
 	}
 }

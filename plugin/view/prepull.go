@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"io"
 	"time"
+
+	"github.com/pullpace/pace/pacer/text/prose"
 )
 
 // PrePull says how many nodes already have the images of a coming release.
@@ -35,7 +37,7 @@ func (p PrePull) Same(next PrePull) bool {
 }
 
 func (p PrePull) allHave() string {
-	return ByCount(p.Nodes, "The node has", fmt.Sprintf("All %d nodes have", p.Nodes))
+	return prose.ByCount(p.Nodes, "The node has", fmt.Sprintf("All %d nodes have", p.Nodes))
 }
 
 // PrePullPlan says before a pre-pull begins what it costs and when it will be done.
@@ -51,7 +53,7 @@ func PrePullPlan(w io.Writer, m PrePull, st Style) error {
 	case lack == 0:
 		p.line("%s the images. A rollout can start without pulling.", m.allHave())
 	default:
-		p.line("%d of %s %s the images. Pre-pulling them uses %s of spare quota.", lack, Noun(m.Nodes, "node"), ByCount(m.Nodes, "lacks", "lack"), unitsText(m.Needs))
+		p.line("%d of %s %s the images. Pre-pulling them uses %s of spare quota.", lack, prose.Plural(m.Nodes, "node"), prose.ByCount(m.Nodes, "lacks", "lack"), unitsText(m.Needs))
 		p.line("%s", when(m.Expected.IsZero(), "The pulls start now.")+when(!m.Expected.IsZero(), "The last node should have the images "+st.expected(m.Expected)+"."))
 	}
 	if lack > 0 {
@@ -75,8 +77,8 @@ func (p PrePull) summary(st Style) string {
 	case p.State == Failed || p.Nodes == 0:
 		return p.Message
 	}
-	text := fmt.Sprintf("%d of %s %s the images, %d %s, %d %s.", p.Ready, Noun(p.Nodes, "node"), ByCount(p.Nodes, "has", "have"),
-		p.Pulling, ByCount(p.Pulling, "is pulling", "are pulling"), p.Waiting, ByCount(p.Waiting, "is waiting", "are waiting"))
+	text := fmt.Sprintf("%d of %s %s the images, %d %s, %d %s.", p.Ready, prose.Plural(p.Nodes, "node"), prose.ByCount(p.Nodes, "has", "have"),
+		p.Pulling, prose.ByCount(p.Pulling, "is pulling", "are pulling"), p.Waiting, prose.ByCount(p.Waiting, "is waiting", "are waiting"))
 	return text + when(!p.Expected.IsZero(), " The last node should have the images "+st.expected(p.Expected)+".")
 }
 

@@ -1,6 +1,10 @@
 package view
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/pullpace/pace/pacer/text/prose"
+)
 
 // PulledNodes says how far the nodes of a rollout have pulled ahead of it.
 type PulledNodes struct {
@@ -12,7 +16,7 @@ type PulledNodes struct {
 }
 
 func (n PulledNodes) sentence() string {
-	return fmt.Sprintf("%d of %s with old pods %s pulled the new images.", n.Pulled, Noun(n.Nodes, "node"), ByCount(n.Pulled, "has", "have"))
+	return fmt.Sprintf("%d of %s with old pods %s pulled the new images.", n.Pulled, prose.Plural(n.Nodes, "node"), prose.ByCount(n.Pulled, "has", "have"))
 }
 
 // addTo adds the counts to a line for scripts.

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/simulate/report"
 )
 
@@ -81,13 +82,13 @@ func ReplayPage(w io.Writer, r Replay, st Style) error {
 	case r.Decisions == 0:
 		p.field("nothing", "%s", painted{"the trace contains no decision to compare", warn})
 	case d == nil:
-		p.field("same", "%s of %s, replayed by %s: %s", Noun(r.Decisions, "decision"), r.Recorded, r.Replayed, painted{"byte for byte", good})
+		p.field("same", "%s of %s, replayed by %s: %s", prose.Plural(r.Decisions, "decision"), r.Recorded, r.Replayed, painted{"byte for byte", good})
 	default:
 		p.field("differs", "%s", painted{fmt.Sprintf("decision %d, made at %s, from byte %d on", d.Decision, d.At.In(st.zone()).Format(time.RFC3339Nano), d.Byte), bad})
 		p.field("recorded", "%s", excerpt(d.Recorded, d.Byte))
 		p.field("replayed", "%s", excerpt(d.Replayed, d.Byte))
 	}
-	p.field("trace", "%s, %s - %s: %s, %s", r.File, st.clock(r.From), st.clock(r.To), Noun(r.Calls, "call"), Noun(r.Starts, "start"))
+	p.field("trace", "%s, %s - %s: %s, %s", r.File, st.clock(r.From), st.clock(r.To), prose.Plural(r.Calls, "call"), prose.Plural(r.Starts, "start"))
 	for _, l := range r.Limits {
 		rules, counted := []string{}, ", which is too few to identify the type of rate limiter"
 		for _, rule := range l.Rules {
@@ -98,7 +99,7 @@ func ReplayPage(w io.Writer, r Replay, st Style) error {
 		if len(rules) > 0 {
 			counted = ", likely type " + strings.Join(rules, ", or ")
 		}
-		p.field("limit", "%s: %d per %s in %s%s", l.Account, l.Limit, seconds(l.WindowSeconds), Noun(l.Readings, "probe result"), counted)
+		p.field("limit", "%s: %d per %s in %s%s", l.Account, l.Limit, seconds(l.WindowSeconds), prose.Plural(l.Readings, "probe result"), counted)
 	}
 	p.optional("ended", when(r.Ended != "", r.Ended+"; later events are not in the trace"))
 	p.optional("versions", when(r.Recorded != r.Replayed, "another version of Pace recorded this trace, so a different decision does not necessarily indicate a bug"), warn)
@@ -117,7 +118,7 @@ func excerpt(text string, offset int) string {
 // PredictionTable compares what was predicted with what happened.
 func PredictionTable(w io.Writer, m Prediction, st Style) error {
 	p, times := page{style: st}, cmp.Or(when(m.Replications != 1, fmt.Sprintf("%d times", m.Replications)), "once")
-	p.line("%s: %s, simulated %s with policy %q from scenario %q", m.File, Noun(m.Pods, "pod"), times, m.Policy, m.Scenario)
+	p.line("%s: %s, simulated %s with policy %q from scenario %q", m.File, prose.Plural(m.Pods, "pod"), times, m.Policy, m.Scenario)
 	p.blank()
 	t := table{heads: []string{"FIGURE", ">WAS", ">PREDICTED", ">LEAST", ">MOST", ">ERROR", "WITHIN"}}
 	for _, r := range m.Rows {

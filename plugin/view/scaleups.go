@@ -7,7 +7,9 @@ import (
 
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/pacer/wording"
+	"github.com/pullpace/pace/plugin/lists"
 )
 
 // The sections of the manual that explain the states of a scale-up, and the reasons for unguarded pods.
@@ -66,8 +68,8 @@ func (p *page) scaleUps(all []ScaleUp, limit statusLimits) {
 		for _, pods := range described {
 			p.field("  unguarded", "%s", painted{pods.sentence(), s.colour()})
 		}
-		if pods := Sum(s.Unguarded[len(described):], func(u UnguardedPods) int { return u.Pods }); pods > 0 {
-			p.omitted = append(p.omitted, Noun(pods, when(len(described) > 0, "more ")+"unguarded pod"))
+		if pods := lists.Sum(s.Unguarded[len(described):], func(u UnguardedPods) int { return u.Pods }); pods > 0 {
+			p.omitted = append(p.omitted, prose.Plural(pods, when(len(described) > 0, "more ")+"unguarded pod"))
 		}
 	}
 	p.field("see", "%s", section)
@@ -103,13 +105,13 @@ func (s ScaleUp) sentence(st Style) string {
 		TimesIgnored: s.TimesIgnored,
 		Waiting:      s.Waiting,
 		Marked:       s.Marked,
-		Unguarded: Each(s.Unguarded, func(u UnguardedPods) engine.UnguardedPods {
+		Unguarded: lists.Map(s.Unguarded, func(u UnguardedPods) engine.UnguardedPods {
 			return engine.UnguardedPods{Reason: engine.UnguardedReason(u.Reason), Pods: u.Pods}
 		}),
 	}, st.clock)
 }
 
 func (u UnguardedPods) sentence() string {
-	example := when(u.Workload != "", fmt.Sprintf(" (%s%s)", ByCount(u.Pods, "of ", "for example of "), joined("/", u.Namespace, u.Workload)))
-	return joined(" ", fmt.Sprintf("%s%s, because %s.", Noun(u.Pods, "pod"), example, u.Cause), u.Advice)
+	example := when(u.Workload != "", fmt.Sprintf(" (%s%s)", prose.ByCount(u.Pods, "of ", "for example of "), joined("/", u.Namespace, u.Workload)))
+	return joined(" ", fmt.Sprintf("%s%s, because %s.", prose.Plural(u.Pods, "pod"), example, u.Cause), u.Advice)
 }

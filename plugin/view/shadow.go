@@ -6,6 +6,9 @@ import (
 	"io"
 	"strings"
 	"time"
+
+	"github.com/pullpace/pace/pacer/text/prose"
+	"github.com/pullpace/pace/plugin/lists"
 )
 
 // Shadow is the answer of `status --shadow`: what Pace would have done in mode Enforce.
@@ -63,13 +66,13 @@ func ShadowPage(w io.Writer, s Shadow, st Style) error {
 		const nameWidth = 19
 		p.write(nameWidth, p.format("%-*s", nameWidth, name)+p.format(format, args...))
 	}
-	row("would have held", "%s in %s, %s%s; nothing in kube-system", painted{Noun(s.Pods, "pod"), bold}, Noun(s.Rollouts, "rollout"), Noun(s.Nodes, "node"),
+	row("would have held", "%s in %s, %s%s; nothing in kube-system", painted{prose.Plural(s.Pods, "pod"), bold}, prose.Plural(s.Rollouts, "rollout"), prose.Plural(s.Nodes, "node"),
 		when(s.LongestSeconds > 0, fmt.Sprintf("; longest %s (%s)", seconds(s.LongestSeconds), dash(s.LongestWorkload))))
-	row("would have saved", "%d of %s (429)", s.Saved, Noun(s.Throttled, "throttled pull"))
-	row("held needlessly", "%s%s", Noun(s.HeldForNothing, "pod"), when(s.HeldForNothing > 0, " (the image was on the node or in a mirror, so the pull used no quota)"))
+	row("would have saved", "%d of %s (429)", s.Saved, prose.Plural(s.Throttled, "throttled pull"))
+	row("held needlessly", "%s%s", prose.Plural(s.HeldForNothing, "pod"), when(s.HeldForNothing > 0, " (the image was on the node or in a mirror, so the pull used no quota)"))
 	row("would have alerted", "%s", cmp.Or(when(s.Paged > 0, fmt.Sprintf("KubePodNotReady %dx (held for 15 min)", s.Paged)), "no alerts"))
 	if s.Evicted > 0 {
-		row("would have evicted", "%s that had not started, so that their replacements start sooner", Noun(s.Evicted, "pod"))
+		row("would have evicted", "%s that had not started, so that their replacements start sooner", prose.Plural(s.Evicted, "pod"))
 	}
 	deletions := firstOf(s.Deletions, 5)
 	if st.Wide {
@@ -79,15 +82,15 @@ func ShadowPage(w io.Writer, s Shadow, st Style) error {
 		row("would have kept", "the old pods of %s", d.sentence(st, maxText))
 	}
 	if more := len(s.Deletions) - len(deletions); more > 0 {
-		row("", "and those of %s (-o wide lists all)", Noun(more, "more rollout"))
+		row("", "and those of %s (-o wide lists all)", prose.Plural(more, "more rollout"))
 	}
 	for _, text := range s.Unknown {
 		row("unknown", "%s", painted{text, warn})
 	}
-	row("counted", "since %s (%s ago) by policy %s; %s opted in", st.clock(s.Since), st.age(s.Since), strings.Join(s.Policies, ", "), Noun(s.Namespaces, "namespace"))
+	row("counted", "since %s (%s ago) by policy %s; %s opted in", st.clock(s.Since), st.age(s.Since), strings.Join(s.Policies, ", "), prose.Plural(s.Namespaces, "namespace"))
 	p.section(rows([]string{"NAMESPACE", "WORKLOAD", ">WOULD HOLD NOW", "?REASON", ">FOR", "?WOULD START"}, s.Holds, func(h ShadowHold) []any {
 		return []any{h.Namespace, h.Workload, h.Pods, painted{dash(h.Reason), warn}, st.age(h.Since), st.starts(h.Reason, h.Expected)}
-	}).withNotes(Each(s.Holds, func(h ShadowHold) string { return h.Message })))
+	}).withNotes(lists.Map(s.Holds, func(h ShadowHold) string { return h.Message })))
 	if st.Wide {
 		p.section(rows([]string{"NAMESPACE", "WORKLOAD", ">WOULD HAVE HELD"}, s.Workloads, func(w ShadowWorkload) []any { return []any{w.Namespace, w.Workload, w.Pods} }))
 	}

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/pullpace/pace/pacer/text/prose"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/simulate/report"
 )
 
@@ -87,7 +89,7 @@ func SimulationPage(w io.Writer, s Simulation, st Style) error {
 	p.repeated("note", s.notes(), "")
 	if st.Wide || s.Replications > 1 {
 		took := when(s.WallSeconds > 0, fmt.Sprintf(" in %.1fs", s.WallSeconds))
-		p.field("run", "seed %d, %s of each policy, %s events%s", s.Seed, Noun(s.Replications, "run"), report.Grouped(s.Events), took)
+		p.field("run", "seed %d, %s of each policy, %s events%s", s.Seed, prose.Plural(s.Replications, "run"), report.Grouped(s.Events), took)
 	}
 	if st.Wide {
 		p.field("trust", "docs/fidelity.md says what is modelled, and how the simulator compares with a cluster")
@@ -116,7 +118,7 @@ func (s Simulation) remedies(p *page) (shown bool) {
 	if s.Replications > 1 || !hasRecommendation(choices) && s.Declaration() == nil {
 		return false
 	}
-	choices = Where(choices, func(c report.Choice) bool { return !c.Minor || s.hasPolicy(c.Run.Name) })
+	choices = lists.Filter(choices, func(c report.Choice) bool { return !c.Minor || s.hasPolicy(c.Run.Name) })
 	restartsDiffer := slices.ContainsFunc(choices, func(c report.Choice) bool { return c.Run.Restarts != choices[0].Run.Restarts })
 	p.section(remedyTable(choices, doFirst, restartsDiffer))
 	return true
@@ -136,7 +138,7 @@ func (s Simulation) onlyWide() string {
 // assumptions lists those that neither the verdict nor the table of remedies has shown.
 func (s Simulation) assumptions(p *page, compared bool) {
 	hasOptions := slices.ContainsFunc(s.Policies, func(run report.Policy) bool { return run.Option != "" })
-	rest := Where(s.Assumptions, func(a report.Assumption) bool {
+	rest := lists.Filter(s.Assumptions, func(a report.Assumption) bool {
 		return a.Weight != report.NotCounted && (a.Remedy == "" || hasOptions && !compared)
 	})
 	if len(rest) > 0 {
@@ -150,7 +152,7 @@ func (s Simulation) assumptions(p *page, compared bool) {
 // goals lists the goals that are missed, and with `-o wide` all.
 func (s Simulation) goals(p *page) {
 	shown := s.Result
-	shown.Goals = Where(s.Goals, func(g report.Goal) bool { return p.style.Wide || !g.Met })
+	shown.Goals = lists.Filter(s.Goals, func(g report.Goal) bool { return p.style.Wide || !g.Met })
 	name := "goal"
 	for _, g := range shown.Goals {
 		p.field(name, "%s  %s  %s", g.Policy, g.Sentence(), painted{g.Outcome(s.Replications), goodIf(g.Met, bad)})
@@ -188,12 +190,12 @@ func (p *page) unabridgedField(name, text string) {
 
 // whole cleans and paints a text word by word. A long argument of a line is cut, which would hide something worse.
 func (p *page) whole(text painted) string {
-	return strings.Join(Each(strings.Split(text.text, " "), func(word string) string { return p.style.render(painted{word, text.paint}) }), " ")
+	return strings.Join(lists.Map(strings.Split(text.text, " "), func(word string) string { return p.style.render(painted{word, text.paint}) }), " ")
 }
 
 // policies shows the figures of each policy, and with `-o wide` what each column means.
 func (s Simulation) policies(p *page) {
-	columns := Where(s.Table(), func(c report.Column) bool { return p.style.Wide || !c.Detail })
+	columns := lists.Filter(s.Table(), func(c report.Column) bool { return p.style.Wide || !c.Detail })
 	t := table{heads: []string{"POLICY"}}
 	widest := 0
 	for i, c := range columns {
@@ -201,7 +203,7 @@ func (s Simulation) policies(p *page) {
 		widest = max(widest, len(c.Head))
 	}
 	for i, policy := range s.Policies {
-		t.row(append([]any{policy.Name}, Each(columns, func(c report.Column) any { return c.Cells[i] })...)...)
+		t.row(append([]any{policy.Name}, lists.Map(columns, func(c report.Column) any { return c.Cells[i] })...)...)
 	}
 	p.table(t)
 	if !p.style.Wide {
@@ -226,7 +228,7 @@ func (s Simulation) verdict() painted {
 	return choose([]phrase{
 		{len(s.Goals) == 0 && s.Interrupted, "no goal was checked", ""},
 		{len(s.Goals) == 0, "no goals are set", ""},
-		{missed > 0, fmt.Sprintf("%d of %s missed", missed, Noun(len(s.Goals), "goal")), bad},
+		{missed > 0, fmt.Sprintf("%d of %s missed", missed, prose.Plural(len(s.Goals), "goal")), bad},
 		{len(s.Goals) == 1, "its goal is met", good},
 		{true, fmt.Sprintf("all %d goals are met", len(s.Goals)), good},
 	})
@@ -251,7 +253,7 @@ func (s Simulation) workloads(p *page) {
 			t.heads = append(t.heads, ">"+b.Title+", "+policy.Name)
 		}
 		for _, row := range b.Rows[:min(len(b.Rows), maxRows)] {
-			t.row(Each(row, func(cell string) any { return cell })...)
+			t.row(lists.Map(row, func(cell string) any { return cell })...)
 		}
 		p.section(t)
 		p.moreRows(len(b.Rows) - maxRows)
@@ -322,7 +324,7 @@ func DefaultedTable(w io.Writer, d Defaulted, st Style) error {
 	if d.Scenario == "" {
 		p.line("Defaults for the fields that a scenario omits:")
 	} else {
-		p.line("%s omits %s, so these defaults apply:", d.Scenario, Noun(len(d.Fields), "field"))
+		p.line("%s omits %s, so these defaults apply:", d.Scenario, prose.Plural(len(d.Fields), "field"))
 	}
 	p.blank()
 	p.table(rows([]string{"FIELD", "DEFAULT", "FROM"}, d.Fields, func(f DefaultedField) []any { return []any{f.Field, f.Value, f.Source} }))

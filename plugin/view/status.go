@@ -9,7 +9,9 @@ import (
 
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/heartbeat"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/pacer/wording"
+	"github.com/pullpace/pace/plugin/lists"
 )
 
 // Controller says whether the controller runs.
@@ -185,7 +187,7 @@ type Crowd struct {
 
 func (c Crowd) sentence(s Style) string {
 	return fmt.Sprintf("%s/%s: to save pulls, %d pods run on %s%s, with %d on one node. They stay there until the next rollout.", c.Namespace, c.Workload, c.Pods,
-		Noun(c.Nodes, "node"), when(c.Spread > c.Nodes, fmt.Sprintf(" instead of %d", c.Spread)), c.Fullest)
+		prose.Plural(c.Nodes, "node"), when(c.Spread > c.Nodes, fmt.Sprintf(" instead of %d", c.Spread)), c.Fullest)
 }
 
 // NotEvicted counts the workloads whose waiting pods Pace does not replace, and describes the worst.
@@ -237,7 +239,7 @@ func (c Controller) verdict(s Style) painted {
 
 // HeldPods returns how many pods wait.
 func (s Status) HeldPods() int {
-	return Sum(s.Held, func(g HeldGroup) int { return g.Pods })
+	return lists.Sum(s.Held, func(g HeldGroup) int { return g.Pods })
 }
 
 // optIn is the command that makes Pace pace a namespace.
@@ -281,7 +283,7 @@ func (g HeldGroup) nameAndPods() (name, pods string) {
 
 // onlyShadows reports whether a policy is in Shadow mode and none is in Enforce mode.
 func (s Status) onlyShadows() bool {
-	modes := Each(s.Policies, func(p Policy) string { return p.Mode })
+	modes := lists.Map(s.Policies, func(p Policy) string { return p.Mode })
 	return slices.Contains(modes, "Shadow") && !slices.Contains(modes, "Enforce")
 }
 
@@ -294,15 +296,15 @@ func (s Status) verdict(st Style) painted {
 	gated, kept := s.HeldPods(), keptPods(s.HeldDeletions)
 	holds := gated + kept
 	hidden := s.hidden("controller") || s.hidden("held pods")
-	counts := joined(" and ", when(gated > 0, Noun(gated, "pod")), when(kept > 0, Noun(kept, "deletion")))
-	stillHeld := counts + ByCount(holds, " is", " are") + " still held."
-	them := ByCount(holds, "it", "them")
+	counts := joined(" and ", when(gated > 0, prose.Plural(gated, "pod")), when(kept > 0, prose.Plural(kept, "deletion")))
+	stillHeld := counts + prose.ByCount(holds, " is", " are") + " still held."
+	them := prose.ByCount(holds, "it", "them")
 	noneWaits := len(s.Held) == 0 && len(s.HeldNodes) == 0
 	rescue := fmt.Sprintf("To release %s, run `%s`.", them, st.command("expedite", "--all", "--now", "--reason", "TEXT"))
 	if s.Failsafe.Alive(st.Now) {
 		rescue = "The failsafe releases " + them + " within 5m of the controller's last reconcile."
 	}
-	paused := "Pace has paused " + Noun(len(s.Paused), "rollout") + " whose pulls fail"
+	paused := "Pace has paused " + prose.Plural(len(s.Paused), "rollout") + " whose pulls fail"
 	const unpaced = ", so new pods start without being paced."
 	return choose([]phrase{
 		{hidden && holds == 0 && len(s.Paused) > 0, paused + ".", bad},
@@ -310,11 +312,11 @@ func (s Status) verdict(st Style) painted {
 		{hidden, "Pace is holding " + counts + " that you have permission to see.", warn},
 		{!s.Controller.Installed && holds > 0, fmt.Sprintf("Pace is not installed, but %s To release %s, run `%s`.", stillHeld, them, st.command("uninstall")), bad},
 		{!s.Controller.Installed, "Pace is not installed.", warn},
-		{len(s.Stuck) > 0, Noun(len(s.Stuck), "hold") + " cannot end without you, because the API server rejects Pace's releases.", bad},
+		{len(s.Stuck) > 0, prose.Plural(len(s.Stuck), "hold") + " cannot end without you, because the API server rejects Pace's releases.", bad},
 		{!s.Controller.Alive(st.Now), "The controller is down" + unpaced + when(holds > 0, " "+stillHeld+" "+rescue), bad},
 		{s.Gate.State == GateBroken, "The admission webhook is not gating pods" + unpaced + when(holds > 0, " "+stillHeld), bad},
 		{len(s.Suspended) > 0, "The API server rejects Pace's releases, so some pods or nodes start without being paced.", bad},
-		{len(s.Unprotected) > 0, "Pace could not protect " + Noun(len(s.Unprotected), "rollout") + ", because the API server rejects its writes.", bad},
+		{len(s.Unprotected) > 0, "Pace could not protect " + prose.Plural(len(s.Unprotected), "rollout") + ", because the API server rejects its writes.", bad},
 		{s.Unpaced != "", s.Unpaced, bad},
 		{noneWaits && len(s.Paused) > 0, paused + when(kept > 0, ", and is "+keeping(kept)) + ".", bad},
 		{noneWaits && kept > 0, "Pace is " + keeping(kept) + ".", warn},
@@ -325,11 +327,11 @@ func (s Status) verdict(st Style) painted {
 
 // heldCounts returns "20 pods, 1 rollout step and 2 nodes", without the kinds of which none is held.
 func (s Status) heldCounts() string {
-	steps := len(Where(s.Held, func(g HeldGroup) bool { return g.Step != "" }))
+	steps := len(lists.Filter(s.Held, func(g HeldGroup) bool { return g.Step != "" }))
 	nodes := len(s.HeldNodes)
 	podsAndSteps := joined(when(nodes > 0, ", ")+when(nodes == 0, " and "),
-		when(len(s.Held) > steps, Noun(s.HeldPods(), "pod")), when(steps > 0, Noun(steps, "rollout step")))
-	return joined(" and ", podsAndSteps, when(nodes > 0, Noun(nodes, "node")))
+		when(len(s.Held) > steps, prose.Plural(s.HeldPods(), "pod")), when(steps > 0, prose.Plural(steps, "rollout step")))
+	return joined(" and ", podsAndSteps, when(nodes > 0, prose.Plural(nodes, "node")))
 }
 
 // gate says whether new pods get their gate. What a policy says of it is over once Pace is gone.

@@ -7,7 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/pullpace/pace/pacer/wording"
+	"github.com/pullpace/pace/pacer/text/prose"
+	"github.com/pullpace/pace/plugin/lists"
 )
 
 // StatusPage shows the situation, the quota, Pace's health, and the workloads that have waited longest. It fits one screen,
@@ -71,7 +72,7 @@ func (p *page) situation(s statusContent, limit statusLimits) {
 	p.shadowDeletions(s.WouldHoldDeletions, limit)
 	p.cannotStart(s.Blocked, limit.blocked)
 	p.lostImages(s.LostImages, limit.lost)
-	bounded := Where(s.Accounts, func(b Budget) bool { return b.Learned != nil || b.StartRate != nil || b.MaxInFlight > 0 })
+	bounded := lists.Filter(s.Accounts, func(b Budget) bool { return b.Learned != nil || b.StartRate != nil || b.MaxInFlight > 0 })
 	p.concurrencies(firstOf(bounded, limit.learned)) // the table of accounts has the limits too
 	if s.onlyShadows() && slices.ContainsFunc(s.Accounts, func(b Budget) bool { return b.Learned != nil }) {
 		p.field("shadow", "%s", painted{"Shadow mode holds no pods. To see what Pace would have held, run `" + p.style.command("status", "--shadow") + "`.", warn})
@@ -104,7 +105,7 @@ func (p *page) quota(s statusContent, limit statusLimits) {
 // shownOf returns the first items of a list, and notes on the page how many others there are.
 func shownOf[T any](p *page, all []T, limit int, noun string) []T {
 	if more := len(all) - limit; more > 0 {
-		p.omitted = append(p.omitted, Noun(more, when(limit > 0, "more ")+noun))
+		p.omitted = append(p.omitted, prose.Plural(more, when(limit > 0, "more ")+noun))
 	}
 	return firstOf(all, limit)
 }
@@ -114,26 +115,26 @@ const unknownRegistryCondition = "UnknownRegistry"
 
 func (p *page) problems(s Status, limit statusLimits) {
 	// The scale-ups say the same as their condition.
-	problems := Where(s.Problems, func(c Condition) bool { return c.Type != scaleUpCondition || len(s.ScaleUps) == 0 })
-	for _, c := range shownOf(p, AppendNew(nil, problems...), limit.problems, "problem") {
+	problems := lists.Filter(s.Problems, func(c Condition) bool { return c.Type != scaleUpCondition || len(s.ScaleUps) == 0 })
+	for _, c := range shownOf(p, lists.AppendNew(nil, problems...), limit.problems, "problem") {
 		text, command := c.Message, ""
 		if c.Type == unknownRegistryCondition { // a command that is cut or wrapped cannot be pasted
 			text, command, _ = strings.Cut(text, " Run: ")
 		}
-		p.field("problem", "%s: %s", painted{c.Reason, warn}, wording.Cut(text, limit.text))
+		p.field("problem", "%s: %s", painted{c.Reason, warn}, prose.Cut(text, limit.text))
 		if command != "" {
 			p.commandField("  declare", "%s", command)
 		}
 	}
 	for _, text := range shownOf(p, s.Unknown, limit.problems, "unreadable part") {
-		p.field("unknown", "%s", painted{wording.Cut(text, limit.text), warn})
+		p.field("unknown", "%s", painted{prose.Cut(text, limit.text), warn})
 	}
 }
 
 // describeWorst adds a sentence for each of the first workloads, and counts the others.
 func describeWorst[T interface{ sentence(Style) string }](p *page, field string, worst []T, all, limit int) {
 	if limit == 0 && all > 0 {
-		p.omitted = append(p.omitted, Noun(all, "workload")+" "+field)
+		p.omitted = append(p.omitted, prose.Plural(all, "workload")+" "+field)
 		return
 	}
 	shown := firstOf(worst, limit)
@@ -177,7 +178,7 @@ func (s Status) parts(st Style) []part {
 
 func (p *page) part(c part, limit statusLimits) {
 	ready := when(c.replicas.Wanted > 0, fmt.Sprintf(" (%d/%d ready)", c.replicas.Ready, c.replicas.Wanted))
-	p.field(c.name, "%s%s", painted{wording.Cut(c.state.text, limit.text), c.state.paint}, ready)
+	p.field(c.name, "%s%s", painted{prose.Cut(c.state.text, limit.text), c.state.paint}, ready)
 }
 
 // health adds the state of Pace's own components, and what it is configured to pace.
@@ -186,7 +187,7 @@ func (p *page) health(s Status, limit statusLimits) {
 		p.part(c, limit)
 	}
 	p.bypassed(s.Slipped, limit)
-	modes := Each(s.Policies, func(p Policy) string { return fmt.Sprintf("%s (policy %s)", p.Mode, p.Name) })
+	modes := lists.Map(s.Policies, func(p Policy) string { return fmt.Sprintf("%s (policy %s)", p.Mode, p.Name) })
 	p.field("mode", "%s", s.unlessHidden("policies", painted{text: cmp.Or(strings.Join(modes, ", "), noPolicy)}))
 	p.optedIn(s)
 }
@@ -194,7 +195,7 @@ func (p *page) health(s Status, limit statusLimits) {
 const noPolicy = "there is no PacePolicy, so nothing is held"
 
 func (p *page) optedIn(s Status) {
-	p.field("opted in", "%s", s.unlessHidden("namespaces", painted{text: Noun(len(s.Namespaces), "namespace") + when(len(s.Namespaces) > 0, ": "+Few(s.Namespaces, 8))}))
+	p.field("opted in", "%s", s.unlessHidden("namespaces", painted{text: prose.Plural(len(s.Namespaces), "namespace") + when(len(s.Namespaces) > 0, ": "+prose.Few(s.Namespaces, 8))}))
 }
 
 // briefHealth is [page.health] with one line for all that is well.
@@ -208,7 +209,7 @@ func (p *page) briefHealth(s Status, limit statusLimits) {
 		}
 	}
 	for _, policy := range s.Policies {
-		modes = AppendNew(modes, policy.Mode)
+		modes = lists.AppendNew(modes, policy.Mode)
 	}
 	mode := cmp.Or(when(len(modes) > 0, strings.Join(modes, " and ")+" mode"), when(!s.hidden("policies"), noPolicy))
 	p.optional(cmp.Or(when(len(well) > 0, "health"), "mode"), joined("; ", when(len(well) > 0, "ok: "+strings.Join(well, ", ")), mode))
@@ -223,10 +224,10 @@ func (p *page) bypassed(slipped Slipped, limit statusLimits) {
 		return
 	}
 	if limit.problems == 0 {
-		p.omitted = append(p.omitted, Noun(slipped.Pods, "unpaced pod"))
+		p.omitted = append(p.omitted, prose.Plural(slipped.Pods, "unpaced pod"))
 		return
 	}
 	names := strings.Join(slipped.Newest, ", ") + when(slipped.Pods > len(slipped.Newest), ", ...")
-	text := Noun(slipped.Pods, "pod") + " bypassed the admission webhook and started without being paced: " + names
-	p.field("bypassed", "%s", painted{wording.Cut(text, limit.text), warn})
+	text := prose.Plural(slipped.Pods, "pod") + " bypassed the admission webhook and started without being paced: " + names
+	p.field("bypassed", "%s", painted{prose.Cut(text, limit.text), warn})
 }

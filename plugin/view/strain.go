@@ -7,7 +7,9 @@ import (
 
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/pacer/wording"
+	"github.com/pullpace/pace/plugin/lists"
 )
 
 // Learned is what Pace has measured of a registry that reports no rate limit.
@@ -92,9 +94,9 @@ func (p *page) troubles(accounts []Budget) { p.firstTroubles(accounts, len(accou
 
 func (p *page) firstTroubles(accounts []Budget, limit int) {
 	var headlines []string
-	for _, b := range append(Where(accounts, Budget.Down), accounts...) {
+	for _, b := range append(lists.Filter(accounts, Budget.Down), accounts...) {
 		if text := b.trouble(p.style); text != "" {
-			headlines = AppendNew(headlines, text)
+			headlines = lists.AppendNew(headlines, text)
 		}
 	}
 	for _, text := range shownOf(p, headlines, limit, "failing registry") {
@@ -106,17 +108,17 @@ func (p *page) firstTroubles(accounts []Budget, limit int) {
 func (p *page) concurrency(name string, c Concurrency) {
 	inFlight := fmt.Sprintf("%d in flight", c.InFlight)
 	if c.MaxInFlight > 0 {
-		p.sentence("declared", fmt.Sprintf("%s: %s at once (limit.maxInFlight); %s", name, Noun(c.MaxInFlight, "pull"), inFlight), "")
+		p.sentence("declared", fmt.Sprintf("%s: %s at once (limit.maxInFlight); %s", name, prose.Plural(c.MaxInFlight, "pull"), inFlight), "")
 	}
 	if r := c.StartRate; r != nil {
 		p.sentence("learned", fmt.Sprintf("%s: %s with imagePullPolicy Always per minute, and %d at once. The registry last throttled one %s ago. "+
-			"To avoid these 429s, declare its rate limit in spec.limit, with counts Requests.", name, Noun(r.PerMinute, "start"), r.Burst, p.style.age(r.Last)), "")
+			"To avoid these 429s, declare its rate limit in spec.limit, with counts Requests.", name, prose.Plural(r.PerMinute, "start"), r.Burst, p.style.age(r.Last)), "")
 	}
 	l := c.Learned
 	if l == nil {
 		return
 	}
-	limit := Noun(l.MaxInFlight, "pull") + " at once" + when(l.IntervalSeconds > 0, ", "+seconds(l.IntervalSeconds)+" apart")
+	limit := prose.Plural(l.MaxInFlight, "pull") + " at once" + when(l.IntervalSeconds > 0, ", "+seconds(l.IntervalSeconds)+" apart")
 	if l.MaxInFlight == 0 {
 		limit = "no limit on concurrent pulls, but pods prefer nodes that have their image"
 	}
@@ -126,8 +128,8 @@ func (p *page) concurrency(name string, c Concurrency) {
 
 func (l Learned) evidence(st Style) string {
 	text := fmt.Sprintf("The registry %s, first %s ago and last %s ago.", wording.Strain(feedback.Strain(l.Strain)), st.age(l.Since), st.age(l.Last))
-	text += when(l.FailedPulls > 0, " "+Noun(l.FailedPulls, "pull")+" failed.")
-	text += when(l.ServedPerMinute > 0, " It served up to "+Noun(l.ServedPerMinute, "pull")+" per minute.")
+	text += when(l.FailedPulls > 0, " "+prose.Plural(l.FailedPulls, "pull")+" failed.")
+	text += when(l.ServedPerMinute > 0, " It served up to "+prose.Plural(l.ServedPerMinute, "pull")+" per minute.")
 	if l.BusyPullSeconds > 0 {
 		text += " A pull took " + seconds(l.BusyPullSeconds) + " under load" + when(l.CalmPullSeconds > 0, ", and "+seconds(l.CalmPullSeconds)+" otherwise") + "."
 	}
@@ -152,7 +154,7 @@ func (p *page) cannotStart(all []Blocked, limit int) {
 		}
 		what := "new and restarted pods will fail"
 		if b.Waiting > 0 {
-			what = Noun(b.Waiting, "pod") + ByCount(b.Waiting, " is", " are") + " waiting"
+			what = prose.Plural(b.Waiting, "pod") + prose.ByCount(b.Waiting, " is", " are") + " waiting"
 		}
 		p.sentence("cannot start", fmt.Sprintf("%s/%s: %s, because %s", b.Namespace, b.Workload, what, why), bad)
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/core/quota"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/pacer/wording"
 	"github.com/pullpace/pace/simulate/report"
 )
@@ -56,7 +57,7 @@ func choose(phrases []phrase) painted {
 }
 
 func (s Style) render(p painted) string {
-	text := Clean(p.text)
+	text := prose.Clean(p.text)
 	if !s.Color || p.paint == "" || text == "" {
 		return text
 	}
@@ -68,20 +69,17 @@ func (s Style) cleanArg(arg any) any {
 	case painted:
 		return s.render(v)
 	case string:
-		return Clean(v)
+		return prose.Clean(v)
 	case error:
-		return Clean(v.Error())
+		return prose.Clean(v.Error())
 	case fmt.Stringer:
-		return Clean(v.String())
+		return prose.Clean(v.String())
 	}
 	return arg
 }
 
 // maxText is how many bytes of one string from the cluster are shown. Longer strings are cut.
-const maxText = 600
-
-// Clean makes a string from the cluster safe to print: one line, at most 600 bytes, no control characters.
-func Clean(s string) string { return wording.Cut(s, maxText) }
+const maxText = prose.MaxLine
 
 // when returns the text if the condition holds, and nothing otherwise.
 func when(condition bool, text string) string {

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/pullpace/pace/pacer/text/prose"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/simulate/report"
 	"github.com/pullpace/pace/simulate/search"
 )
@@ -44,22 +46,22 @@ type Solution struct {
 
 // Missed returns at how many points a goal is missed.
 func (s Sweep) Missed() int {
-	return len(Where(s.Points, func(p SweepPoint) bool { return report.Result{Goals: p.Goals}.Missed() > 0 }))
+	return len(lists.Filter(s.Points, func(p SweepPoint) bool { return report.Result{Goals: p.Goals}.Missed() > 0 }))
 }
 
 // SweepTable shows one row for each point and policy.
 func SweepTable(w io.Writer, s Sweep, st Style) error {
 	p := page{style: st}
-	p.line("%s: %s, %s of each policy, seed %d", s.Scenario, Noun(len(s.Points), "point"), Noun(s.Replications, "run"), s.Seed)
+	p.line("%s: %s, %s of each policy, seed %d", s.Scenario, prose.Plural(len(s.Points), "point"), prose.Plural(s.Replications, "run"), s.Seed)
 	if missed := s.Missed(); missed > 0 {
 		p.line("%s", painted{fmt.Sprintf("a goal is missed at %d of these points", missed), warn})
 	}
 	p.blank()
 	right := func(name string) string { return ">" + name }
-	t := table{heads: slices.Concat(Each(s.Paths, right), []string{"POLICY"}, Each(s.Metrics, right), []string{"GOALS"})}
+	t := table{heads: slices.Concat(lists.Map(s.Paths, right), []string{"POLICY"}, lists.Map(s.Metrics, right), []string{"GOALS"})}
 	for _, point := range s.Points {
 		for _, policy := range point.Policies {
-			cells := Each(point.Values, func(value string) any { return value })
+			cells := lists.Map(point.Values, func(value string) any { return value })
 			t.row(append(withFigures(append(cells, policy.Name), policy, s.Metrics...), goalsMet(point.Goals, policy.Name))...)
 		}
 	}
@@ -68,7 +70,7 @@ func SweepTable(w io.Writer, s Sweep, st Style) error {
 }
 
 func goalsMet(goals []report.Goal, policy string) painted {
-	mine := Where(goals, func(g report.Goal) bool { return g.Policy == policy })
+	mine := lists.Filter(goals, func(g report.Goal) bool { return g.Policy == policy })
 	missed := report.Result{Goals: mine}.Missed()
 	return choose([]phrase{{len(mine) == 0, "-", ""}, {missed > 0, fmt.Sprintf("%d of %d missed", missed, len(mine)), bad}, {true, "met", good}})
 }

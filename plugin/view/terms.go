@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/text/prose"
+	"github.com/pullpace/pace/plugin/lists"
 )
 
 // Terms say how Pace treats the rollouts of a workload.
@@ -42,7 +44,7 @@ func (t Terms) sentence() string {
 	if t.Unpaced != "" {
 		return "Pace does not pace this rollout, because " + t.Unpaced + "."
 	}
-	ignored := when(len(t.Ignored) > 0, "It takes precedence over the newer "+ByCount(len(t.Ignored), "policy ", "policies ")+Few(t.Ignored, 3)+".")
+	ignored := when(len(t.Ignored) > 0, "It takes precedence over the newer "+prose.ByCount(len(t.Ignored), "policy ", "policies ")+prose.Few(t.Ignored, 3)+".")
 	pauses := when(t.PauseOn.Percent > 0, fmt.Sprintf("It pauses the rollout if all new pods fail to pull, or %d%% of at least %d within %s.",
 		t.PauseOn.Percent, t.PauseOn.MinPods, duration(t.PauseOn.Window)))
 	if t.Mode != "Enforce" {
@@ -67,10 +69,10 @@ func (t Terms) waves() string {
 	}
 	nodes := t.byNode()
 	unit := map[string]string{"Zone": "zone", "Egress": "egress group"}[t.Waves.By]
-	size := joined(" and ", when(unit != "" && t.Waves.Size > 0, Noun(t.Waves.Size, unit)), when(nodes.Size > 0, Noun(nodes.Size, "node")))
+	size := joined(" and ", when(unit != "" && t.Waves.Size > 0, prose.Plural(t.Waves.Size, unit)), when(nodes.Size > 0, prose.Plural(nodes.Size, "node")))
 	switch {
 	case nodes.Canary > 0:
-		return Noun(nodes.Canary, "canary pod") + ", then " + cmp.Or(when(size != "", size+" at a time"), "all others")
+		return prose.Plural(nodes.Canary, "canary pod") + ", then " + cmp.Or(when(size != "", size+" at a time"), "all others")
 	case size != "":
 		return size + " at a time"
 	}
@@ -131,5 +133,5 @@ func (t Terms) sentences() []string {
 	for _, text := range t.Invalid {
 		all = append(all, "Warning: "+strings.TrimSuffix(text, ".")+".")
 	}
-	return Where(all, func(s string) bool { return s != "" })
+	return lists.Filter(all, func(s string) bool { return s != "" })
 }

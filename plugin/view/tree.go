@@ -9,7 +9,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/pacer/wording"
+	"github.com/pullpace/pace/plugin/lists"
 )
 
 // TreeState says what a pod or a node of a [Tree] is doing.
@@ -107,12 +109,12 @@ type TreePod struct {
 
 // Pods returns all pods but the old ones.
 func (b Branches) Pods() []TreePod {
-	return slices.Concat(append(Each(b.Nodes, func(n TreeNode) []TreePod { return n.Pods }), b.Pending)...)
+	return slices.Concat(append(lists.Map(b.Nodes, func(n TreeNode) []TreePod { return n.Pods }), b.Pending)...)
 }
 
 // kept returns the old pods whose deletion is held.
 func (b Branches) kept() []TreePod {
-	return slices.Concat(Each(b.Nodes, func(n TreeNode) []TreePod { return n.Kept })...)
+	return slices.Concat(lists.Map(b.Nodes, func(n TreeNode) []TreePod { return n.Kept })...)
 }
 
 // Same reports whether next has no news but the time and the quota.
@@ -124,7 +126,7 @@ func (t Tree) Same(next Tree) bool {
 
 // Names returns what `-o name` prints.
 func (t Tree) Names() []string {
-	return Each(t.Pods(), func(p TreePod) string { return p.Namespace + "/pod/" + p.Name })
+	return lists.Map(t.Pods(), func(p TreePod) string { return p.Namespace + "/pod/" + p.Name })
 }
 
 // minTreeLines is the room for the tree below the longest heading.
@@ -167,7 +169,7 @@ func (p *page) treeHeading(t Tree) {
 	progress := t.progress()
 	p.field("pods", "%s %d of %d ready%s", progress.bar(), progress.Ready, t.Wanted, when(progress.ToCome > 0, fmt.Sprintf(", %d not yet created", progress.ToCome)))
 	if t.Rollout != nil && r.OldReady > 0 && t.HeldDeletion == nil {
-		p.field("old", "%d ready (the rollout strategy keeps at least %s ready)", r.OldReady, Noun(r.Least, "pod"))
+		p.field("old", "%d ready (the rollout strategy keeps at least %s ready)", r.OldReady, prose.Plural(r.Least, "pod"))
 	}
 	p.nodeOnlyImages(NodeOnlyImages{LostImages: t.LostImages})
 	p.deletionOfOne(t.HeldDeletion)
@@ -195,7 +197,7 @@ func endOf(message string) string {
 	if len(message) > maxHeadingText {
 		message = more + strings.ToValidUTF8(message[len(message)-maxHeadingText+len(more):], "")
 	}
-	return wording.Cut(message, maxHeadingText)
+	return prose.Cut(message, maxHeadingText)
 }
 
 // treeQuota adds a line for each of the first accounts, and says if it is paused.
@@ -205,7 +207,7 @@ func (p *page) treeQuota(all []Account) {
 		p.field("quota", "%s: %s", wording.Registry(a.Name), a.summary(p.style))
 	}
 	if more := len(all) - len(shown); more > 0 {
-		p.field("", "and %s", Noun(more, "more account"))
+		p.field("", "and %s", prose.Plural(more, "more account"))
 	}
 }
 
@@ -218,7 +220,7 @@ func (a Account) summary(st Style) painted {
 	return choose([]phrase{
 		{a.Paused != "", "paused: " + a.Paused, warn},
 		{a.Breaker.State != "", joined("; ", "pulls fail, so the circuit breaker is open", free), bad},
-		{a.bound() > 0, fmt.Sprintf("%s at once, %d in flight", Noun(a.bound(), "pull"), a.InFlight), ""},
+		{a.bound() > 0, fmt.Sprintf("%s at once, %d in flight", prose.Plural(a.bound(), "pull"), a.InFlight), ""},
 		{a.Unlimited, "no known rate limit", ""},
 		{true, cmp.Or(free, "not known"), ""},
 	})

@@ -6,6 +6,9 @@ import (
 	"math"
 	"slices"
 	"strings"
+
+	"github.com/pullpace/pace/pacer/text/prose"
+	"github.com/pullpace/pace/plugin/lists"
 )
 
 // branch is one line of a tree, with the lines below it.
@@ -61,7 +64,7 @@ func (p *page) branches(t Tree, lines int) {
 	nameWidth, detailsWidth := 0, 0
 	for _, b := range drawn {
 		nameWidth = max(nameWidth, columns(b.name))
-		detailsWidth = max(detailsWidth, columns(Clean(b.details)))
+		detailsWidth = max(detailsWidth, columns(prose.Clean(b.details)))
 	}
 	if !p.style.Wide { // names give way to the counts
 		nameWidth = min(nameWidth, max(p.width-stateWidth-detailsWidth-2*len(gap), minNameWidth))
@@ -70,7 +73,7 @@ func (p *page) branches(t Tree, lines int) {
 		name := shortened(b.name, nameWidth)
 		line := name + strings.Repeat(" ", nameWidth-columns(name)) + gap
 		line += p.style.render(painted{string(b.state), b.state.colour()}) + strings.Repeat(" ", max(stateWidth-len(b.state), 0)) + gap
-		details := []rune(Clean(b.details))
+		details := []rune(prose.Clean(b.details))
 		if room := max(p.width-columns(line), len("...")); len(details) > room && !p.style.Wide {
 			details = append(details[:room-len("...")], []rune("...")...)
 		}
@@ -92,7 +95,7 @@ func shortened(name string, width int) string {
 // flatten returns a branch and all below it, with the lines of the tree before their names. own comes before the name of the branch
 // itself, and inherited before those of its children.
 func flatten(b branch, own, inherited string) []branch {
-	lines := []branch{{name: own + Clean(b.name), state: b.state, details: b.details}}
+	lines := []branch{{name: own + prose.Clean(b.name), state: b.state, details: b.details}}
 	for i, child := range b.children {
 		if i == len(b.children)-1 {
 			lines = append(lines, flatten(child, inherited+"└─ ", inherited+"   ")...)
@@ -105,12 +108,12 @@ func flatten(b branch, own, inherited string) []branch {
 
 // root returns the whole tree. Nodes come in the order of a wave: those that are done, those that pull, and those that are next.
 func (t Tree) root(f folding, st Style) branch {
-	root := branch{name: t.Object, details: Noun(len(t.Nodes), "node") + ", " + Noun(len(t.Pods()), "pod")}
+	root := branch{name: t.Object, details: prose.Plural(len(t.Nodes), "node") + ", " + prose.Plural(len(t.Pods()), "pod")}
 	if kept := len(t.kept()); kept > 0 {
-		root.details = joined(", ", Noun(len(t.Nodes), "node"), Noun(len(t.Pods()), "new pod"), fmt.Sprint(kept, " kept"))
+		root.details = joined(", ", prose.Plural(len(t.Nodes), "node"), prose.Plural(len(t.Pods()), "new pod"), fmt.Sprint(kept, " kept"))
 	}
 	for _, state := range []TreeState{TreeReady, TreeHasImage, TreePulling, TreeThrottled, TreeFailing, TreeNext, TreeHeld, TreeNotReady} {
-		nodes := Where(t.Nodes, func(n TreeNode) bool { return n.State == state })
+		nodes := lists.Filter(t.Nodes, func(n TreeNode) bool { return n.State == state })
 		limit := f.busyNodes
 		if state == TreeReady || state == TreeHasImage || state == TreeNext {
 			limit = f.idleNodes
@@ -133,7 +136,7 @@ func (t Tree) nodeBranches(nodes []TreeNode, limit int, f folding, st Style) []b
 	shown := firstOf(nodes, limit)
 	for _, n := range shown {
 		all := slices.Concat(n.Pods, n.Kept)
-		pods := Where(all, func(p TreePod) bool { return f.readyPods || p.State != TreeReady })
+		pods := lists.Filter(all, func(p TreePod) bool { return f.readyPods || p.State != TreeReady })
 		wasThrottled := when(n.WasThrottled && n.State != TreeThrottled, "was throttled")
 		branches = append(branches, branch{
 			name:     n.Name,
@@ -143,10 +146,10 @@ func (t Tree) nodeBranches(nodes []TreeNode, limit int, f folding, st Style) []b
 		})
 	}
 	if rest := nodes[len(shown):]; len(rest) > 0 {
-		throttled := len(Where(rest, func(n TreeNode) bool { return n.WasThrottled && n.State != TreeThrottled }))
-		wereThrottled := when(throttled > 0, Noun(throttled, "node")+ByCount(throttled, " was", " were")+" throttled")
+		throttled := len(lists.Filter(rest, func(n TreeNode) bool { return n.WasThrottled && n.State != TreeThrottled }))
+		wereThrottled := when(throttled > 0, prose.Plural(throttled, "node")+prose.ByCount(throttled, " was", " were")+" throttled")
 		branches = append(branches, branch{
-			name:    Noun(len(rest), when(len(shown) > 0, "more ")+"node"),
+			name:    prose.Plural(len(rest), when(len(shown) > 0, "more ")+"node"),
 			state:   rest[0].State,
 			details: joined("; ", countPods(append(Branches{Nodes: rest}.Pods(), Branches{Nodes: rest}.kept()...)), wereThrottled),
 		})
@@ -158,11 +161,11 @@ func (t Tree) nodeBranches(nodes []TreeNode, limit int, f folding, st Style) []b
 func (t Tree) pendingBranches(f folding, st Style) []branch {
 	var kinds []TreePod
 	for _, pod := range t.Pending {
-		kinds = AppendNew(kinds, TreePod{State: pod.State, Reason: pod.Reason})
+		kinds = lists.AppendNew(kinds, TreePod{State: pod.State, Reason: pod.Reason})
 	}
 	slices.SortFunc(kinds, func(a, b TreePod) int { return cmp.Or(cmp.Compare(b.State, a.State), cmp.Compare(a.Reason, b.Reason)) })
-	return Each(kinds, func(kind TreePod) branch {
-		pods := Where(t.Pending, func(p TreePod) bool { return p.State == kind.State && p.Reason == kind.Reason })
+	return lists.Map(kinds, func(kind TreePod) branch {
+		pods := lists.Filter(t.Pending, func(p TreePod) bool { return p.State == kind.State && p.Reason == kind.Reason })
 		for i := range pods {
 			pods[i].Reason = "" // the branch has it
 		}
@@ -179,12 +182,12 @@ func (t Tree) podBranches(pods []TreePod, limit int, st Style) []branch {
 		limit++
 	}
 	shown := firstOf(pods, limit)
-	branches := Each(shown, func(p TreePod) branch {
+	branches := lists.Map(shown, func(p TreePod) branch {
 		age := when(!slices.Contains([]TreeState{TreeReady, TreeKept, TreeOld, TreeStopping}, p.State) && !p.Created.IsZero(), "age "+st.age(p.Created))
 		return branch{name: when(t.Namespace == "", p.Namespace+"/") + p.Name, state: p.State, details: joined(", ", p.Reason, age)}
 	})
 	if more := len(pods) - len(shown); more > 0 {
-		branches = append(branches, branch{name: Noun(more, "more pod")})
+		branches = append(branches, branch{name: prose.Plural(more, "more pod")})
 	}
 	return branches
 }
@@ -195,5 +198,5 @@ func countPods(pods []TreePod) string {
 	for _, pod := range pods {
 		count[pod.State]++
 	}
-	return joined(", ", Each(treeStates, func(s TreeState) string { return when(count[s] > 0, fmt.Sprintf("%d %s", count[s], s)) })...)
+	return joined(", ", lists.Map(treeStates, func(s TreeState) string { return when(count[s] > 0, fmt.Sprintf("%d %s", count[s], s)) })...)
 }

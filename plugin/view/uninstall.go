@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"io"
 	"slices"
+
+	"github.com/pullpace/pace/pacer/text/prose"
 )
 
 // Uninstall is the answer of `uninstall`.
@@ -72,12 +74,12 @@ func UninstallPage(w io.Writer, u Uninstall, st Style) error {
 	if u.DryRun {
 		p.line("%s", painted{"Dry run: nothing was changed.", warn})
 	}
-	p.field("gates", "%s %sreleased", Noun(u.Released, "pod"), would)
-	p.optional("deletions", when(u.Deletions > 0, Noun(u.Deletions, "held deletion")+" "+would+"released. Services may be down until their new pods can pull"), warn)
-	p.field("settings", "%s %srestored", Noun(u.Restored, "workload"), would)
-	p.field("taints", "%s %suntainted", Noun(u.Untainted, "node"), would)
-	p.field("annotations", "%s %scleaned", Noun(u.Stripped, "object"), would)
-	p.optional("resumed", when(u.Resumed > 0, Noun(u.Resumed, "NodePool")+" of Karpenter: nodes may be replaced again"))
+	p.field("gates", "%s %sreleased", prose.Plural(u.Released, "pod"), would)
+	p.optional("deletions", when(u.Deletions > 0, prose.Plural(u.Deletions, "held deletion")+" "+would+"released. Services may be down until their new pods can pull"), warn)
+	p.field("settings", "%s %srestored", prose.Plural(u.Restored, "workload"), would)
+	p.field("taints", "%s %suntainted", prose.Plural(u.Untainted, "node"), would)
+	p.field("annotations", "%s %scleaned", prose.Plural(u.Stripped, "object"), would)
+	p.optional("resumed", when(u.Resumed > 0, prose.Plural(u.Resumed, "NodePool")+" of Karpenter: nodes may be replaced again"))
 	p.applied(u.Deleted)
 	p.repeated("note", u.Notes, warn)
 	p.repeated("unknown", u.Unknown, warn)
@@ -90,7 +92,7 @@ func UninstallPage(w io.Writer, u Uninstall, st Style) error {
 		p.field("kept", "the failsafe, in namespace %s, which removes the taint from new nodes. Run uninstall again when new nodes no longer register with the taint", u.Kept.Failsafe)
 	}
 	if u.Kept.CRDs > 0 {
-		p.field("kept", "%s, %s, %s (--crds removes them)", Noun(u.Kept.CRDs, "CRD"), Noun(u.Kept.Budgets, "PullBudget"), Noun(u.Kept.Policies, "PacePolicy"))
+		p.field("kept", "%s, %s, %s (--crds removes them)", prose.Plural(u.Kept.CRDs, "CRD"), prose.Plural(u.Kept.Budgets, "PullBudget"), prose.Plural(u.Kept.Policies, "PacePolicy"))
 	}
 	return p.flush(w)
 }

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/pullpace/pace/pacer/text/prose"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/simulate/report"
 )
 
@@ -49,7 +51,7 @@ func (u *Upgrade) Exceeds() bool { return u.refuses() && u.Quota != nil }
 // demand compares the upgrade with its Quota, which must not be nil.
 func (u *Upgrade) demand() string {
 	q := u.Quota
-	return fmt.Sprintf("%s from %s, which allows %s", Noun(q.Needed, q.Unit), q.Registry, q.Allowance)
+	return fmt.Sprintf("%s from %s, which allows %s", prose.Plural(q.Needed, q.Unit), q.Registry, q.Allowance)
 }
 
 // String returns the figures in a line.
@@ -61,7 +63,7 @@ func (u *Upgrade) String() string {
 		return "not done: " + u.Not
 	}
 	pods := "all pods" + when(u.WithoutLostImages, " without a lost image")
-	text := fmt.Sprintf("if %s replaced within an hour, starting with a full quota, %s run after %s with Pace, and after %s without it", Noun(u.Nodes, "node")+when(u.Nodes == 1, " is")+when(u.Nodes != 1, " are"), pods, u.Paced, u.Alone)
+	text := fmt.Sprintf("if %s replaced within an hour, starting with a full quota, %s run after %s with Pace, and after %s without it", prose.Plural(u.Nodes, "node")+when(u.Nodes == 1, " is")+when(u.Nodes != 1, " are"), pods, u.Paced, u.Alone)
 	if u.Quota != nil {
 		text += ". That takes " + u.demand()
 	}
@@ -73,7 +75,7 @@ func (r *UpgradeRun) String() string {
 	if r.AllReadySeconds != nil {
 		after = seconds(*r.AllReadySeconds)
 	}
-	return fmt.Sprintf("%s (%s throttled)", after, Noun(r.Refused, "pull"))
+	return fmt.Sprintf("%s (%s throttled)", after, prose.Plural(r.Refused, "pull"))
 }
 
 // The states of a node that an upgrade replaces.
@@ -107,7 +109,7 @@ type NodesUpgrade struct {
 
 // Left counts the nodes that are not empty yet.
 func (u NodesUpgrade) Left() int {
-	return len(Where(u.Nodes, func(n OldNode) bool { return n.State != NodeEmpty && n.State != NodeGone }))
+	return len(lists.Filter(u.Nodes, func(n OldNode) bool { return n.State != NodeEmpty && n.State != NodeGone }))
 }
 
 // LacksRoom returns why no node can go on before there are more new ones. It is empty if one goes on.
@@ -154,14 +156,14 @@ func NodesUpgradePage(w io.Writer, u NodesUpgrade, st Style) error {
 	p := page{style: st}
 	switch {
 	case u.Left() > 0:
-		p.line("%d of %s of nodepool/%s are still to be replaced.", u.Left(), Noun(len(u.Nodes), "old node"), u.NodePool)
+		p.line("%d of %s of nodepool/%s are still to be replaced.", u.Left(), prose.Plural(len(u.Nodes), "old node"), u.NodePool)
 	case len(u.Nodes) == 0:
 		p.line("All old nodes of nodepool/%s have already been replaced. To drain the current nodes, run: %s", u.NodePool, st.quotedCommand("drain nodepool/%s --again", u.NodePool)+st.samePool())
 	default:
 		p.line("All old nodes of nodepool/%s are empty.", u.NodePool)
 	}
-	if empty := Where(u.Nodes, func(n OldNode) bool { return n.State == NodeEmpty }); len(empty) > 0 {
-		names := Each(empty, func(n OldNode) string { return n.Name })
+	if empty := lists.Filter(u.Nodes, func(n OldNode) bool { return n.State == NodeEmpty }); len(empty) > 0 {
+		names := lists.Map(empty, func(n OldNode) string { return n.Name })
 		p.line("These machines can be deleted: %s", strings.Join(names, " "))
 		p.lastCopiesOn(names, u.LostImages)
 	}
@@ -171,14 +173,14 @@ func NodesUpgradePage(w io.Writer, u NodesUpgrade, st Style) error {
 // NewNodes says what nodes to add for an upgrade. Managed node groups keep their version when they grow: EKS changes it
 // only in an update of its own, which replaces the nodes itself (EKS User Guide, managed-node-update-behavior, 2026-12).
 func NewNodes(pool string, nodes int) string {
-	return fmt.Sprintf("Add %s with the new version. If nodepool/%s still creates nodes with the old version, as managed node groups do, add the new nodes in another node group.", Noun(nodes, "node"), pool)
+	return fmt.Sprintf("Add %s with the new version. If nodepool/%s still creates nodes with the old version, as managed node groups do, add the new nodes in another node group.", prose.Plural(nodes, "node"), pool)
 }
 
 // UpgradePlan says what an upgrade costs and when its nodes may be replaced.
 func UpgradePlan(w io.Writer, c NodeCost, st Style) error {
 	p := page{style: st}
 	p.nodeCostHeadline(c)
-	p.line("nodepool/%s  %s to replace, %s move%s (%s)", c.NodePool, Noun(c.Nodes, "node"), Noun(c.MovingPods, "pod"), when(c.MovingPods == 1, "s"), c.By)
+	p.line("nodepool/%s  %s to replace, %s move%s (%s)", c.NodePool, prose.Plural(c.Nodes, "node"), prose.Plural(c.MovingPods, "pod"), when(c.MovingPods == 1, "s"), c.By)
 	p.nodeOnlySection(c.NodeOnlyImages)
 	p.section(rows([]string{">NODES", "CAN BE DRAINED"}, c.Steps, func(s UpgradeStep) []any {
 		return []any{fmt.Sprint(s.Nodes), when(s.Verdict == "allow", "now") + when(s.Verdict != "allow", st.expected(s.Ready))}

@@ -15,6 +15,8 @@ import (
 	"unicode"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/pullpace/pace/pacer/text/prose"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden files")
@@ -356,7 +358,7 @@ func TestClean(t *testing.T) {
 	for name, tc := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			if diff := cmp.Diff(tc.want, Clean(tc.in)); diff != "" {
+			if diff := cmp.Diff(tc.want, prose.Clean(tc.in)); diff != "" {
 				t.Errorf("(-want +got)\n%s", diff)
 			}
 		})

@@ -5,6 +5,8 @@ import (
 	"math"
 	"slices"
 	"strings"
+
+	"github.com/pullpace/pace/pacer/text/prose"
 )
 
 // maxNamed is how many workloads a sentence about downtime names.
@@ -86,18 +88,18 @@ func (p Policy) servicesDown(services downtimes, other Policy) string {
 		count := Grouped(int64(len(long))) + " of " + countOf(int64(len(p.downtimes().services())), "service")
 		return count + " (" + few(long.names(), maxNamed) + ") lose all their pods, and are down for up to " + longest
 	case len(long) > 1 && areSimilar(long[0].Seconds, long[len(long)-1].Seconds):
-		return only + enumerate(services.long().names()) + " are down for about " + Lasting(long[0].Seconds)
+		return only + prose.Enumerate(services.long().names(), "and") + " are down for about " + Lasting(long[0].Seconds)
 	}
 	each := []string{long[0].Workload + " is down for " + Lasting(long[0].Seconds)}
 	for _, d := range long[1:] {
 		each = append(each, d.Workload+" for "+Lasting(d.Seconds))
 	}
-	return only + enumerate(each)
+	return only + prose.Enumerate(each, "and")
 }
 
 // lackPods says how many pods some workloads of a kind lack, and for how long in total.
 func lackPods(kind string, all downtimes) string {
-	subject := "the " + kind + "s " + enumerate(all.names()) + " lack"
+	subject := "the " + kind + "s " + prose.Enumerate(all.names(), "and") + " lack"
 	switch {
 	case len(all) == 1:
 		subject = "the " + kind + " " + all[0].Workload + " lacks"
@@ -127,15 +129,6 @@ func podTime(seconds float64) string {
 		return countOf(int64(math.Round(seconds/60)), "pod-minute")
 	}
 	return countOf(int64(math.Round(seconds)), "pod-second")
-}
-
-// enumerate joins words as in "a, b and c".
-func enumerate(words []string) string {
-	last := len(words) - 1
-	if last < 1 {
-		return strings.Join(words, "")
-	}
-	return strings.Join(words[:last], ", ") + " and " + words[last]
 }
 
 // downtimeFigure sums up a run's downtime, for a comparison with the other runs of the result: the longest of any service, or

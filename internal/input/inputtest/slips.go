@@ -42,14 +42,16 @@ func (s Slip) Check(t *testing.T, answer string) {
 func InBlocks(t *testing.T, text []byte) string {
 	t.Helper()
 	var out bytes.Buffer
-	encoder := yaml.NewEncoder(&out)
-	encoder.SetIndent(2)
+	encoder, err := yaml.NewDumper(&out, yaml.WithV3Defaults(), yaml.WithIndent(2), yaml.WithLineWidth(-1))
+	if err != nil {
+		t.Fatal(err)
+	}
 	for _, document := range documents(text) {
 		walk(document, func(n *yaml.Node) {
 			n.Style &^= yaml.FlowStyle
 			n.HeadComment = ""
 		})
-		if err := encoder.Encode(document); err != nil {
+		if err := encoder.Dump(document); err != nil {
 			t.Fatal(err)
 		}
 	}

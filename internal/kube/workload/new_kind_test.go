@@ -9,6 +9,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
 	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/internal/kube/tracking"
@@ -16,14 +18,15 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/test/shop"
 )
 
 // WorkerSet is a kind that Pace does not know. It deletes an outdated pod, and then creates another.
 type WorkerSet struct {
-	metav1.TypeMeta
-	metav1.ObjectMeta
-	Template corev1.PodTemplateSpec
+	metav1.TypeMeta   `json:",inline"`
+	metav1.ObjectMeta `json:"metadata"`
+	Template          corev1.PodTemplateSpec `json:"template"`
 }
 
 func (s *WorkerSet) DeepCopyObject() runtime.Object {
@@ -96,6 +99,23 @@ func TestANewKindGetsGatingAndPullFirstFromItsAdapter(t *testing.T) {
 	onItsNode := slices.ContainsFunc(events, func(e engine.Event) bool { return e.Pod != nil && e.Pod.Phase == engine.PodGated && e.Pod.Node == "a" })
 	if !pullsFirst || !onItsNode || !slices.Equal(held.Rollouts, []workload.Owner{replacement.Owner}) {
 		t.Errorf("a group pulls first: %t, on node a: %t, and the held rollouts are %v", pullsFirst, onItsNode, held.Rollouts)
+	}
+}
+
+// status, pause and cost take the kinds of RollingKinds, and know an object by its description.
+func TestANewKindReachesThePluginThroughItsAdapter(t *testing.T) {
+	kind := workload.Kind{Name: "WorkerSet", Short: "ws", Object: &WorkerSet{}}
+	workload.AddAdapter(t, kind, func(s *WorkerSet) workload.Workload { return workerSet{s} }, "worker-controller", "example.com/v1")
+	target, err := cluster.ParseTarget("ws/workers")
+	if err != nil || !target.Kind.IsSet() || !slices.Contains(cluster.RollingKinds(), target.Kind) {
+		t.Fatalf("ws/workers is %+v (%v), want a set among %v", target, err, cluster.RollingKinds())
+	}
+	scheme := runtime.NewScheme()
+	scheme.AddKnownTypes(schema.GroupVersion{Group: "example.com", Version: "v1"}, &WorkerSet{})
+	set := &WorkerSet{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "workers"}, Template: shop.Deployment(shop.Tag("v2")).Spec.Template}
+	w, err := cluster.ReadWorkload(t.Context(), fake.NewClientBuilder().WithScheme(scheme).WithObjects(set).Build(), "shop", target)
+	if err != nil || w.Target() != target || w.Template.Spec.Containers[0].Image != "acme/web:v2" {
+		t.Errorf("it is described as %+v (%v)", w, err)
 	}
 }
 

@@ -16,6 +16,7 @@ import (
 
 	"github.com/pullpace/pace/internal/imagecheck"
 	"github.com/pullpace/pace/internal/kube/ruleset"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/pacer/wording"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/view"
@@ -149,7 +150,7 @@ func (a *run) askNodes(ctx context.Context, uses []*imagecheck.Use) (map[imagech
 		a.options.Notef("Warning: an earlier audit has left pods: %s", err)
 	}
 	if len(asked) > 0 {
-		a.options.Notef("Checking from nodes with %s, at most %d at a time. They run nothing, and are deleted afterwards.", wording.Plural(len(asked), "pod"), imagecheck.AtOnce)
+		a.options.Notef("Checking from nodes with %s, at most %d at a time. They run nothing, and are deleted afterwards.", prose.Plural(len(asked), "pod"), imagecheck.AtOnce)
 	}
 	done := 0
 	err := nodes.AskAll(ctx, asked, func(use *imagecheck.Use, answer imagecheck.NodeAnswer) {
@@ -168,10 +169,10 @@ func (a *run) affordable(ctx context.Context, uses []*imagecheck.Use) int {
 	}
 	allowance, limited := a.allowance(ctx, uses[0])
 	if !limited {
-		a.options.Notef("%s. Pace knows of no rate limit there, and will make %s unless one is throttled.", cost, wording.Plural(len(uses), "check"))
+		a.options.Notef("%s. Pace knows of no rate limit there, and will make %s unless one is throttled.", cost, prose.Plural(len(uses), "check"))
 		return len(uses)
 	}
 	n := int(min(max(allowance, 0), int64(len(uses))))
-	a.options.Notef("%s. Pace will make %d of %s, and leaves most of the quota alone.", cost, n, wording.Plural(len(uses), "check"))
+	a.options.Notef("%s. Pace will make %d of %s, and leaves most of the quota alone.", cost, n, prose.Plural(len(uses), "check"))
 	return n
 }

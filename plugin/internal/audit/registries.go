@@ -15,7 +15,7 @@ import (
 	"github.com/pullpace/pace/internal/registries"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/registry"
-	"github.com/pullpace/pace/pacer/wording"
+	"github.com/pullpace/pace/pacer/text/prose"
 )
 
 const (
@@ -56,7 +56,7 @@ func newHost(name string, clients *anonymousClients, login func(host string) (us
 	h := &host{}
 	var err error
 	if h.anonymous, err = clients.of(name); err != nil {
-		h.givenUp = wording.Cut(err.Error(), maxCause)
+		h.givenUp = prose.Cut(err.Error(), maxCause)
 	}
 	// A credential helper may be slow or ask the user, so it is called only if an image is private.
 	h.withLogin = sync.OnceValue(func() *registry.Client {
@@ -138,7 +138,7 @@ func (h *host) noteResult(err error) (why string) {
 	if inner := errors.Unwrap(err); inner != nil { // without the image's name
 		cause = inner.Error()
 	}
-	why = "this machine could not ask the registry (" + wording.Cut(cause, maxCause) + ")"
+	why = "this machine could not ask the registry (" + prose.Cut(cause, maxCause) + ")"
 	if h.silences++; h.silences == maxSilences {
 		h.givenUp = why
 	}

@@ -9,9 +9,10 @@ import (
 	"github.com/pullpace/pace/internal/registries"
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/plugin/internal/draft"
 	"github.com/pullpace/pace/plugin/internal/guess"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/simulate/report"
 	"github.com/pullpace/pace/simulate/scenario"
 )
@@ -27,14 +28,14 @@ func compared(low, high *Reading) *report.Readings {
 		return stakes[g.Workload]
 	}
 	for _, wording := range guess.Wordings() {
-		open := view.Where(high.Draft.Guesses, func(g guess.Guess) bool { return g.Code == wording.Code && isOpen(g) })
+		open := lists.Filter(high.Draft.Guesses, func(g guess.Guess) bool { return g.Code == wording.Code && isOpen(g) })
 		if len(open) == 0 {
 			continue
 		}
 		subjects, pulls := ranked(open, stakeOf)
 		both.Guesses = append(both.Guesses, guessOf(wording, subjects, min(pulls, both.High.Pulls), flagsOf(wording, high)))
 	}
-	if matter := view.Where(both.Guesses, func(g report.Guess) bool { return g.Pulls > 0 }); len(matter) > 0 {
+	if matter := lists.Filter(both.Guesses, func(g report.Guess) bool { return g.Pulls > 0 }); len(matter) > 0 {
 		both.Guesses = matter
 	}
 	slices.SortStableFunc(both.Guesses, func(a, b report.Guess) int { return cmp.Compare(b.Pulls, a.Pulls) })
@@ -57,10 +58,10 @@ func ranked(guesses []guess.Guess, stakeOf func(guess.Guess) int64) (subjects []
 func stakesOf(registry string, low, high *Reading) map[string]int64 {
 	stakes := map[string]int64{}
 	isCounted := func(s report.Source) bool { return registry == "" || s.Registry == registry }
-	for _, s := range view.Where(high.verdict.Run.Sources, isCounted) {
+	for _, s := range lists.Filter(high.verdict.Run.Sources, isCounted) {
 		stakes[s.Workload] += s.Pulls
 	}
-	for _, s := range view.Where(low.verdict.Run.Sources, isCounted) {
+	for _, s := range lists.Filter(low.verdict.Run.Sources, isCounted) {
 		stakes[s.Workload] -= s.Pulls
 	}
 	maps.DeleteFunc(stakes, func(_ string, pulls int64) bool { return pulls < 0 })
@@ -88,7 +89,7 @@ func guessOf(wording guess.Wording, subjects []string, pulls int64, flags []repo
 	const named = 3
 	return report.Guess{
 		Code:        string(wording.Code),
-		Question:    fmt.Sprintf(wording.Question, view.Few(subjects, named)),
+		Question:    fmt.Sprintf(wording.Question, prose.Few(subjects, named)),
 		Objects:     subjects,
 		Pulls:       pulls,
 		Settlements: flags,
@@ -114,10 +115,10 @@ func flagsOf(wording guess.Wording, high *Reading) []report.Settlement {
 func leaveUncounted(d *draft.Scenario, guesses []report.Guess) {
 	for _, g := range guesses {
 		all := slices.DeleteFunc(d.Spec.Assumptions, func(a draft.Assumption) bool { return a.Code == g.Code && slices.Contains(a.Objects, g.Objects[0]) })
-		missing := len(view.Where(all, func(a draft.Assumption) bool { return a.Weight == scenario.NotCounted }))
+		missing := len(lists.Filter(all, func(a draft.Assumption) bool { return a.Weight == scenario.NotCounted }))
 		d.Spec.Assumptions = slices.Insert(all, missing, draft.Assumption{
 			Code: g.Code, Weight: scenario.NotCounted,
-			Message: view.Clean(fmt.Sprintf("Up to %s may be missing from the count, depending on %s.", view.Noun(int(g.Pulls), "pull"), g.Question)),
+			Message: prose.Clean(fmt.Sprintf("Up to %s may be missing from the count, depending on %s.", prose.Plural(int(g.Pulls), "pull"), g.Question)),
 			Action:  "Run `plan` with " + g.Flags() + ".",
 		})
 	}

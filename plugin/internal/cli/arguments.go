@@ -6,8 +6,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/plugin/cluster"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/plugin/lists"
 )
 
 // ArgCount is cobra.RangeArgs with errors that show the usage.
@@ -30,8 +31,8 @@ func ParseTarget(arg, command string, kinds ...cluster.Kind) (cluster.Target, er
 		return target, Usagef("%w", err)
 	}
 	if !slices.Contains(kinds, target.Kind) {
-		known := view.Each(kinds, func(k cluster.Kind) string { return strings.TrimSuffix(cluster.Target{Kind: k}.String(), "/") })
-		return target, Usagef("%s: %s supports %s", target, command, view.Enumerate(known, "and"))
+		known := lists.Map(kinds, func(k cluster.Kind) string { return strings.TrimSuffix(cluster.Target{Kind: k}.String(), "/") })
+		return target, Usagef("%s: %s supports %s", target, command, prose.Enumerate(known, "and"))
 	}
 	return target, nil
 }

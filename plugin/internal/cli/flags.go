@@ -10,7 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/internal/shell"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/pacer/text/prose"
 )
 
 // numberFlag reads a number as people type it. pflag takes 010 for 8, and reports mistakes in the words of Go's parser.
@@ -127,5 +127,5 @@ func OneOf(name, value string, allowed ...string) error {
 	if slices.Contains(allowed, value) {
 		return nil
 	}
-	return Usagef("unknown %s %q; use %s", name, value, view.Enumerate(allowed, "or"))
+	return Usagef("unknown %s %q; use %s", name, value, prose.Enumerate(allowed, "or"))
 }

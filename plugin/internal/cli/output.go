@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -31,7 +32,7 @@ func Show[M interface{ Names() []string }](s *Session, o Output, model M, render
 		return view.YAML(s.Env.Out, model)
 	case "name":
 		for _, name := range model.Names() {
-			if _, err := fmt.Fprintln(s.Env.Out, view.Clean(name)); err != nil {
+			if _, err := fmt.Fprintln(s.Env.Out, prose.Clean(name)); err != nil {
 				return err
 			}
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/view"
 )
@@ -58,7 +59,7 @@ func (s *Session) Style() view.Style {
 }
 
 func (s *Session) Notef(format string, args ...any) {
-	fmt.Fprintln(s.Env.Err, s.InSameCluster(view.Clean(fmt.Sprintf(format, args...))))
+	fmt.Fprintln(s.Env.Err, s.InSameCluster(prose.Clean(fmt.Sprintf(format, args...))))
 }
 
 // Progressf is notef, but prints at most every 5 seconds.

@@ -12,6 +12,7 @@ import (
 	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/plugin/internal/audit"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -44,7 +45,7 @@ func OnNodes(nodes []corev1.Node) func(*corev1.Pod) bool {
 }
 
 func namesOf(nodes []corev1.Node) sets.Set[string] {
-	return sets.New(view.Each(nodes, func(n corev1.Node) string { return n.Name })...)
+	return sets.New(lists.Map(nodes, func(n corev1.Node) string { return n.Name })...)
 }
 
 func lost(budgets []v1alpha1.PullBudget, pods []corev1.Pod, inScope func(*corev1.Pod) bool, replaced sets.Set[string]) (images []view.NodeOnlyImage) {
@@ -82,8 +83,8 @@ func Without(pods []corev1.Pod, lost []view.NodeOnlyImage) []corev1.Pod {
 	if len(lost) == 0 {
 		return pods
 	}
-	names := sets.New(view.Each(lost, func(i view.NodeOnlyImage) string { return i.Image })...)
-	return view.Where(pods, func(p corev1.Pod) bool {
+	names := sets.New(lists.Map(lost, func(i view.NodeOnlyImage) string { return i.Image })...)
+	return lists.Filter(pods, func(p corev1.Pod) bool {
 		return !slices.ContainsFunc(inspect.Pulls(&p.Spec), func(pull inspect.Pull) bool { return names.Has(string(pull.Image)) })
 	})
 }

@@ -1,7 +1,6 @@
 package draft
 
 import (
-	"bytes"
 	"encoding"
 	"encoding/json"
 	"fmt"
@@ -22,14 +21,9 @@ import (
 
 // YAML returns the file of a draft.
 func (s *Scenario) YAML() []byte {
-	var file bytes.Buffer
-	encoder := yaml.NewEncoder(&file)
-	encoder.SetIndent(2)
-	encoder.CompactSeqIndent()
-	// These cannot fail for a tree of mappings, lists and valid UTF-8.
-	_ = encoder.Encode(s.tree())
-	_ = encoder.Close()
-	return file.Bytes()
+	// This cannot fail for a tree of mappings, lists and valid UTF-8. Long lines stay whole, so that each entry has one.
+	file, _ := yaml.Dump(s.tree(), yaml.WithV3Defaults(), yaml.WithIndent(2), yaml.WithCompactSeqIndent(true), yaml.WithLineWidth(-1))
+	return file
 }
 
 // tree returns a draft as the YAML parser would return its file. The library can make such a tree of a value too, but only by

@@ -25,6 +25,7 @@ import (
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/pacer/wording"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/doctor"
@@ -32,7 +33,7 @@ import (
 	"github.com/pullpace/pace/plugin/internal/holds"
 	"github.com/pullpace/pace/plugin/internal/inventory"
 	"github.com/pullpace/pace/plugin/internal/overview"
-	"github.com/pullpace/pace/plugin/internal/workloads"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate/report"
 )
@@ -59,7 +60,7 @@ type Explainer struct {
 
 // Target reads an object and explains it from the object itself and its pods.
 func Target(ctx context.Context, s *cli.Session, c *cluster.Cluster, t cluster.Target) (client.Object, *Explainer, error) {
-	obj, err := workloads.GetObject(ctx, c.Client, c.Namespace, t)
+	obj, err := cluster.GetObject(ctx, c.Client, c.Namespace, t)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -223,7 +224,7 @@ func (e *Explainer) explainGated(owner client.Object, pods []corev1.Pod) {
 	pods = slices.DeleteFunc(pods, func(p corev1.Pod) bool { return !gate.Gated(&p) })
 	slices.SortStableFunc(pods, func(a, b corev1.Pod) int { return a.CreationTimestamp.Compare(b.CreationTimestamp.Time) })
 	e.Groups = e.reasons.Groups(pods)
-	explained := view.Where(e.Groups, func(g view.HeldGroup) bool { return g.Reason != "" })
+	explained := lists.Filter(e.Groups, func(g view.HeldGroup) bool { return g.Reason != "" })
 	if len(explained) == 0 {
 		explained = e.Groups
 	}
@@ -316,7 +317,7 @@ func accountsFor(ctx context.Context, c client.Reader, obj client.Object, now ti
 	counts := func(b v1alpha1.PullBudget) bool {
 		return namesNoImage || ruleset.CoversPod(&b, obj.GetNamespace(), pods)
 	}
-	return cluster.RowsAt(view.Where(budgets, counts), now), err
+	return cluster.RowsAt(lists.Filter(budgets, counts), now), err
 }
 
 // addHistory adds the last 10 Events that Pace wrote about the object, the oldest first. Events of others may say why a
@@ -449,7 +450,7 @@ func (e *Explainer) addShadowHold(ctx context.Context, _ client.Object) error {
 		for _, hold := range overview.ShadowHolds(p) {
 			if hold.Namespace == e.Namespace && hold.Workload == e.Workload {
 				e.Reason, e.WouldBe = string(core.Shadow), hold.Expected
-				e.Message = fmt.Sprintf("%s of this workload would be held now (%s): %s", view.Noun(hold.Pods, "pod"), hold.Reason, hold.Message)
+				e.Message = fmt.Sprintf("%s of this workload would be held now (%s): %s", prose.Plural(hold.Pods, "pod"), hold.Reason, hold.Message)
 				return nil
 			}
 		}

@@ -9,8 +9,10 @@ import (
 	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/pacer/wording"
 	"github.com/pullpace/pace/plugin/cluster"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -47,17 +49,17 @@ func (c Clues) About(namespace, workload string, spec *corev1.PodSpec) string {
 			return fmt.Sprintf("; other pods of this workload are held as %s: %s", g.Reason, g.Message)
 		}
 	}
-	covering := view.Where(c.Budgets, func(b v1alpha1.PullBudget) bool { return ruleset.CoversPod(&b, namespace, spec) })
+	covering := lists.Filter(c.Budgets, func(b v1alpha1.PullBudget) bool { return ruleset.CoversPod(&b, namespace, spec) })
 	var clues []string
 	for _, row := range cluster.RowsAt(covering, c.Now) {
 		if clue := c.aboutAccount(row); clue != "" {
-			clues = view.AppendNew(clues, clue)
+			clues = lists.AppendNew(clues, clue)
 		}
 	}
 	if len(clues) == 0 {
 		return ""
 	}
-	return "; " + view.Few(clues, 3) // a PullBudget may have an account for each node
+	return "; " + prose.Few(clues, 3) // a PullBudget may have an account for each node
 }
 
 func (c Clues) aboutAccount(row view.Budget) string {
@@ -72,5 +74,5 @@ func (c Clues) aboutAccount(row view.Budget) string {
 	case !known || row.ReadingTooOld || row.Unlimited:
 		return ""
 	}
-	return fmt.Sprintf("%s has %s available for rollouts, with %s held", name, view.Noun(available, "pull"), view.Noun(row.Held, "pod"))
+	return fmt.Sprintf("%s has %s available for rollouts, with %s held", name, prose.Plural(available, "pull"), prose.Plural(row.Held, "pod"))
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/plugin/cluster"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -68,7 +69,7 @@ func describeDeletions(ctx context.Context, c client.Reader, namespace string, k
 
 // DeletionOfOne is [describeDeletions] for the pods of one workload. It returns nil if none of them is kept.
 func DeletionOfOne(ctx context.Context, c client.Reader, pods []corev1.Pod, reasons Reasons) *view.HeldDeletion {
-	kept := view.Where(pods, func(p corev1.Pod) bool { return gate.Kept(&p) })
+	kept := lists.Filter(pods, func(p corev1.Pod) bool { return gate.Kept(&p) })
 	if len(kept) == 0 {
 		return nil
 	}

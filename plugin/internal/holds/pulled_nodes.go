@@ -17,6 +17,7 @@ import (
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/plugin/cluster"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -27,7 +28,7 @@ func ReadPulledNodes(ctx context.Context, c client.Reader, namespace string) (al
 	if err != nil {
 		return nil, err
 	}
-	for _, namespace := range sets.List(sets.New(view.Each(pullers, func(p corev1.Pod) string { return p.Namespace })...)) {
+	for _, namespace := range sets.List(sets.New(lists.Map(pullers, func(p corev1.Pod) string { return p.Namespace })...)) {
 		pods, err := cluster.List(ctx, c, "pods", &corev1.PodList{}, func(*corev1.Pod) bool { return true }, client.InNamespace(namespace))
 		if err != nil {
 			return nil, err

@@ -15,6 +15,7 @@ import (
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/wording"
 	"github.com/pullpace/pace/plugin/cluster"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -86,7 +87,7 @@ func (r Reasons) Groups(pods []corev1.Pod) []view.HeldGroup {
 	for i := range pods {
 		holds[i] = r.OfPod(&pods[i])
 	}
-	return view.Each(view.MergeHeld(holds), r.WithFigures)
+	return lists.Map(view.MergeHeld(holds), r.WithFigures)
 }
 
 // update returns a hold, as read from the held object, with what the PullBudgets know better.
@@ -120,7 +121,7 @@ func (r Reasons) update(hold view.HeldGroup, spec *corev1.PodSpec) view.HeldGrou
 
 // unnamed returns the entry of a workload that no entry names, if only one of those that lack names can be meant.
 func (r Reasons) unnamed(namespace string, spec *corev1.PodSpec) []listedHold {
-	possible := view.Where(r.incomplete, func(h listedHold) bool { return h.Account == "" || ruleset.CoversPod(h.budget, namespace, spec) })
+	possible := lists.Filter(r.incomplete, func(h listedHold) bool { return h.Account == "" || ruleset.CoversPod(h.budget, namespace, spec) })
 	if len(possible) != 1 {
 		return nil
 	}

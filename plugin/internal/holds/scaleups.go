@@ -7,6 +7,7 @@ import (
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/wording"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -20,7 +21,7 @@ func ScaleUpsOf(budgets []v1alpha1.PullBudget) []view.ScaleUp {
 	slices.SortStableFunc(sorted, func(a, b engine.ScaleUp) int { // a short page must show the pools whose pods wait
 		return core.TrueFirst(a.State != engine.ScaleUpFinished, b.State != engine.ScaleUpFinished)
 	})
-	return view.Each(sorted, scaleUpView)
+	return lists.Map(sorted, scaleUpView)
 }
 
 func scaleUpView(record engine.ScaleUp) view.ScaleUp {
@@ -38,7 +39,7 @@ func scaleUpView(record engine.ScaleUp) view.ScaleUp {
 		Workload:     workload,
 		Waiting:      record.Waiting,
 		Marked:       record.Marked,
-		Unguarded:    view.Each(record.Unguarded, unguardedPodsView),
+		Unguarded:    lists.Map(record.Unguarded, unguardedPodsView),
 	}
 }
 

@@ -9,9 +9,10 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/pullpace/pace/internal/redact"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/plugin/internal/draft"
 	"github.com/pullpace/pace/plugin/internal/manifest"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/simulate/report"
 	"github.com/pullpace/pace/simulate/scenario"
 )
@@ -24,7 +25,7 @@ var assumptionCode = regexp.MustCompile(`^[A-Z][A-Za-z]+$`)
 
 // acceptedCodes returns the values of --accept that are not about the manifests, but about what the import or the simulation finds.
 func (o *Importer) acceptedCodes(files manifest.Result) []string {
-	return view.Where(o.Manifests.accepted(), func(name string) bool {
+	return lists.Filter(o.Manifests.accepted(), func(name string) bool {
 		isOfManifests := func(m manifest.Omission) bool {
 			return name == string(m.Cause) || strings.HasPrefix(m.Handle+"/", name+"/")
 		}
@@ -50,7 +51,7 @@ func (o *Importer) Answer(source *Source, result report.Result) report.Plan {
 		return plan
 	}
 	// The import and the simulation find omissions too, such as injected sidecars.
-	further := view.Where(result.Missing(), func(a report.Assumption) bool {
+	further := lists.Filter(result.Missing(), func(a report.Assumption) bool {
 		return !slices.ContainsFunc(files.Omissions, func(m manifest.Omission) bool { return !m.Accepted && string(m.Cause) == a.Code })
 	})
 	if o.Manifests.Given() {
@@ -113,14 +114,14 @@ func inputOf(account []manifest.Entry, further []report.Assumption) *report.Inpu
 
 // Coverage says how many workloads of which input a draft has.
 func (o *Importer) Coverage(d *draft.Scenario) *report.Coverage {
-	names := sets.New(view.Each(d.Spec.Workloads, func(w draft.Workload) string { return w.Name })...)
+	names := sets.New(lists.Map(d.Spec.Workloads, func(w draft.Workload) string { return w.Name })...)
 	for _, pool := range d.Spec.NodePools {
 		names.Insert(pool.DaemonSets...)
 	}
 	c := &report.Coverage{Workloads: len(names), Input: "the cluster"}
 	switch {
 	case o.pool != "":
-		c.Input = "the node pool " + view.Clean(d.Spec.NodePools[0].Name)
+		c.Input = "the node pool " + prose.Clean(d.Spec.NodePools[0].Name)
 	case !o.Manifests.Given():
 		for _, e := range d.Spec.Timeline {
 			if e.AddNodes != nil {
@@ -131,7 +132,7 @@ func (o *Importer) Coverage(d *draft.Scenario) *report.Coverage {
 		c.Input = "the manifests"
 	default:
 		const named = 3
-		c.Input = view.Few(view.Each(slices.Concat(o.Manifests.files, o.Manifests.kustomize), describePath), named)
+		c.Input = prose.Few(lists.Map(slices.Concat(o.Manifests.files, o.Manifests.kustomize), describePath), named)
 	}
 	return c
 }
@@ -143,5 +144,5 @@ func describePath(path string) string {
 	case ".":
 		return "the current directory"
 	}
-	return view.Clean(redact.Credentials(path))
+	return prose.Clean(redact.Credentials(path))
 }

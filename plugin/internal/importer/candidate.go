@@ -23,9 +23,10 @@ import (
 	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/plugin/capture"
 	"github.com/pullpace/pace/plugin/internal/cli"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/simulate/report"
 )
 
@@ -141,7 +142,7 @@ func (o *Importer) Candidate(source *Source) *report.TestedPolicy {
 	winner, rename := "PacePolicy", "To replace that one, give yours its name."
 	if !o.anonymize {
 		tested.Name, tested.OlderPolicies = candidate.Name, older
-		winner += " " + view.Few(older, 3)
+		winner += " " + prose.Few(older, 3)
 		if applies && o.policyFile != "-" {
 			tested.Command = shell.Command("kubectl apply -f %s", o.policyFile)
 		}
@@ -187,9 +188,9 @@ func (i *Source) PolicyInForce() string {
 
 func reachOfManifests(m capture.Manifests) reach {
 	with := m.Files.Surroundings
-	r := reach{namespaces: with.Namespaces, policies: view.Where(with.Policies, func(p v1alpha1.PacePolicy) bool { return len(p.Spec.Validate()) == 0 })}
+	r := reach{namespaces: with.Namespaces, policies: lists.Filter(with.Policies, func(p v1alpha1.PacePolicy) bool { return len(p.Spec.Validate()) == 0 })}
 	for _, w := range m.Files.Workloads {
-		r.pods = append(r.pods, metav1.ObjectMeta{Namespace: cmp.Or(w.Deployment.Namespace, m.Namespace), Labels: w.Deployment.Spec.Template.Labels})
+		r.pods = append(r.pods, metav1.ObjectMeta{Namespace: cmp.Or(w.Description.Namespace, m.Namespace), Labels: w.Description.Template.Labels})
 	}
 	return r
 }

@@ -12,7 +12,6 @@ import (
 	"slices"
 
 	"github.com/spf13/cobra"
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -25,6 +24,7 @@ import (
 	"github.com/pullpace/pace/plugin/internal/guess"
 	"github.com/pullpace/pace/plugin/internal/inventory"
 	"github.com/pullpace/pace/plugin/internal/manifest"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate/scenario"
 )
@@ -256,7 +256,7 @@ func (o *Importer) readCluster(ctx context.Context, c *cluster.Cluster) (live ca
 	if err != nil || o.Plan.Candidate == nil {
 		return live, r, err
 	}
-	r.pods = view.Each(live.Pods, func(p corev1.Pod) metav1.ObjectMeta { return p.ObjectMeta })
+	r.pods = lists.Map(live.Pods, func(p corev1.Pod) metav1.ObjectMeta { return p.ObjectMeta })
 	r.namespaces, err = objects.Namespaces.All(ctx)
 	return live, r, cluster.Unseen(err, &live.Unread, "the labels that policies select, which requires list on namespaces.")
 }
@@ -298,11 +298,9 @@ func (o *Importer) onNodes(files capture.Manifests, names capture.Names, nodes i
 
 func furtherDaemonSets(count int) (all []manifest.Workload) {
 	for i := range count {
-		d := &appsv1.Deployment{}
-		d.Kind = string(cluster.DaemonSet)
-		d.Name = fmt.Sprint("further-daemonset-", i+1)
-		d.Spec.Template.Spec.Containers = []corev1.Container{{Name: "agent", Image: "docker.io/example/" + d.Name + ":1"}}
-		all = append(all, manifest.Workload{Deployment: d})
+		target := cluster.Target{Kind: cluster.DaemonSet, Name: fmt.Sprint("further-daemonset-", i+1)}
+		pod := corev1.PodSpec{Containers: []corev1.Container{{Name: "agent", Image: "docker.io/example/" + target.Name + ":1"}}}
+		all = append(all, manifest.Workload{Description: cluster.DescribePods(target, "", pod, 1)})
 	}
 	return all
 }

@@ -7,15 +7,15 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/internal/redact"
 	"github.com/pullpace/pace/internal/shell"
+	"github.com/pullpace/pace/pacer/text/prose"
+	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/cli"
 	"github.com/pullpace/pace/plugin/internal/manifest"
 	"github.com/pullpace/pace/plugin/internal/repository"
-	"github.com/pullpace/pace/plugin/internal/workloads"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/plugin/lists"
 )
 
 // ManifestReader has the flags of commands that read manifests, and reads the files that they name.
@@ -174,7 +174,7 @@ func (m *ManifestReader) PrintNotes() {
 		m.s.Notef("%s", note)
 	}
 	if more := len(m.notes) - most; more > 0 {
-		m.s.Notef("and %s", view.Noun(more, "more note"))
+		m.s.Notef("and %s", prose.Plural(more, "more note"))
 	}
 }
 
@@ -188,16 +188,17 @@ func (m *ManifestReader) Err() error {
 
 // WorkloadsIn returns the workloads in the files, for a cluster whose current namespace is given. It prints the images that
 // belong to none of them.
-func (m *ManifestReader) WorkloadsIn(namespace string) []workloads.Workload {
+func (m *ManifestReader) WorkloadsIn(namespace string) []*cluster.Workload {
 	if m.Reader == nil {
 		return nil
 	}
 	result := m.Reader.Result(namespace)
 	result.NoteUnpriced(m.s.Notef)
-	return view.Each(result.Workloads, WorkloadFromFile)
+	return lists.Map(result.Workloads, WorkloadFromFile)
 }
 
-func WorkloadFromFile(w manifest.Workload) workloads.Workload {
-	object, _ := w.Object.(client.Object)
-	return workloads.Workload{Deployment: w.Deployment, Argo: w.Argo, Object: object, Unknown: append(w.Unknown(), view.Each(w.Unpriced, manifest.Unpriced.String)...)}
+// WorkloadFromFile returns the description of a workload, with what its manifest leaves open.
+func WorkloadFromFile(w manifest.Workload) *cluster.Workload {
+	w.Description.Unknown = append(w.Unknown(), lists.Map(w.Unpriced, manifest.Unpriced.String)...)
+	return w.Description
 }

@@ -11,9 +11,11 @@ import (
 
 	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/internal/kube/workload"
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/plugin/capture"
 	"github.com/pullpace/pace/plugin/internal/copies"
 	"github.com/pullpace/pace/plugin/internal/draft"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate/scenario"
 )
@@ -30,7 +32,7 @@ func (o *Importer) nodeOnlyInCluster(ctx context.Context, c client.Reader, live 
 	if !o.addsNodes() {
 		return images
 	}
-	workers := view.Where(live.Nodes, func(n corev1.Node) bool { return !inspect.InControlPlane(&n) })
+	workers := lists.Filter(live.Nodes, func(n corev1.Node) bool { return !inspect.InControlPlane(&n) })
 	onWorkers := copies.OnNodes(workers)
 	if o.Plan.ReplaceNodes {
 		images = copies.OnReplaced(live.Budgets, live.Pods, copies.ReadIdle(ctx, c, live.Budgets), workers)
@@ -54,8 +56,8 @@ func (o *Importer) nodeOnlyInFiles(files capture.Manifests) view.NodeOnlyImages 
 	}
 	var pods []corev1.Pod
 	for _, w := range files.Files.Workloads {
-		d := w.Deployment
-		pods = append(pods, copies.PodOf(d.Kind, cmp.Or(d.Namespace, files.Namespace), d.Name, d.Spec.Template.Spec))
+		d := w.Description
+		pods = append(pods, copies.PodOf(string(d.Kind), cmp.Or(d.Namespace, files.Namespace), d.Name, d.Template.Spec))
 	}
 	return view.NodeOnlyImages{PreloadedImages: copies.Preloaded(pods, copies.Everywhere)}
 }
@@ -87,12 +89,12 @@ func noteLost(d *draft.Scenario, lost []view.NodeOnlyImage) {
 	}
 	a := draft.Assumption{
 		Code: LostImagesCode, Weight: scenario.NotCounted,
-		Message: "The pods of " + view.Noun(len(lost), "lost image") + " are not counted, because they cannot start on a new node.",
+		Message: "The pods of " + prose.Plural(len(lost), "lost image") + " are not counted, because they cannot start on a new node.",
 		Action:  "Make each image available again, and then read the cluster again.",
 	}
 	for _, i := range lost[:min(len(lost), mostObjects)] {
 		if i.Image != "" {
-			a.Objects = append(a.Objects, view.Clean(i.Image))
+			a.Objects = append(a.Objects, prose.Clean(i.Image))
 		}
 	}
 	d.Spec.Assumptions = slices.Insert(d.Spec.Assumptions, 0, a)

@@ -20,7 +20,7 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/plugin/capture"
 	"github.com/pullpace/pace/plugin/cluster"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/plugin/lists"
 )
 
 // Inventory has the objects of a cluster. Their users share them, and must not change them. It is not safe for concurrent use.
@@ -108,7 +108,7 @@ func kindOf[T any, P object[T]](c *cluster.Cluster, noun string, empty client.Ob
 
 // askKubelets reads the kubelet configuration of each node that was not asked before, and returns all that are known.
 func (i *Inventory) askKubelets(ctx context.Context, nodes []string, ask func(context.Context, *cluster.Cluster, []string) (map[string]capture.Kubelet, error)) (map[string]capture.Kubelet, error) {
-	unasked := view.Where(nodes, func(node string) bool {
+	unasked := lists.Filter(nodes, func(node string) bool {
 		_, isKnown := i.kubelets[node]
 		return !isKnown
 	})

@@ -13,7 +13,7 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/doctor"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/plugin/lists"
 )
 
 // readPullFirst reads the workloads that a policy could pull first for, and their namespaces. It also reads the DaemonSets that run
@@ -31,7 +31,7 @@ func (r *Reader) readPullFirst(ctx context.Context) {
 	if err != nil && r.Only != "" && r.c.Get(ctx, client.ObjectKey{Name: r.Only}, &own) == nil {
 		namespaces = []corev1.Namespace{own}
 	}
-	r.SwitchedOff = view.Where(namespaces, isSwitchedOff)
+	r.SwitchedOff = lists.Filter(namespaces, isSwitchedOff)
 	r.Namespaces = slices.DeleteFunc(namespaces, isSwitchedOff)
 }
 
@@ -61,5 +61,5 @@ func isSwitchedOff(ns corev1.Namespace) bool {
 
 func OptedInNamespaces(ctx context.Context, c client.Reader) ([]string, error) {
 	list, err := ListOptedIn(ctx, c)
-	return view.Each(list, func(ns corev1.Namespace) string { return ns.Name }), err
+	return lists.Map(list, func(ns corev1.Namespace) string { return ns.Name }), err
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/doctor"
 	"github.com/pullpace/pace/plugin/internal/mirror"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/plugin/lists"
 )
 
 // These bounds keep doctor fast in a large cluster.
@@ -32,7 +32,7 @@ func (r *Reader) readSpegel(ctx context.Context, c *cluster.Cluster) {
 	pods := slices.SortedFunc(maps.Values(agents.Pods), func(a, b *corev1.Pod) int {
 		return cmp.Or(b.CreationTimestamp.Compare(a.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))
 	})
-	pods = view.Where(pods, func(p *corev1.Pod) bool { return mirror.MetricsPort(p) != 0 })
+	pods = lists.Filter(pods, func(p *corev1.Pod) bool { return mirror.MetricsPort(p) != 0 })
 	pods = pods[:min(len(pods), maxSpegelPods)]
 	ctx, cancel := context.WithTimeout(ctx, spegelWithin)
 	defer cancel()

@@ -104,11 +104,11 @@ func (a autoscaler) scale(w *Workload) {
 	w.Autoscaled = true
 	w.guessed = false
 	pods := min(a.maximum*int64(max(w.perReplica, 1)), math.MaxInt32)
-	if pods < int64(cluster.Replicas(w.Deployment)) {
+	if pods < int64(w.Description.Replicas) {
 		return
 	}
 	fewest := int32(min(a.minimum*int64(max(w.perReplica, 1)), pods))
-	w.Unscaled = cmp.Or(w.Unscaled, new(max(fewest, cluster.Replicas(w.Deployment))))
-	w.Deployment.Spec.Replicas = new(int32(pods))
+	w.Unscaled = cmp.Or(w.Unscaled, new(max(fewest, w.Description.Replicas)))
+	w.Description.Scale(int32(pods))
 	w.countedBy = fmt.Sprintf("the number of pods: %s scales from %d to %d, so %d are counted", a.source.subject, max(a.minimum, 1), a.maximum, a.maximum)
 }

@@ -6,12 +6,12 @@ import (
 	"slices"
 	"strings"
 
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/plugin/cluster"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/plugin/lists"
 )
 
 // helper is an image that a well-known operator names in its settings, and runs only for certain objects. Those objects bound its
@@ -54,7 +54,7 @@ func nameOf(image string) string { return path.Base(repositoryOf(image)) }
 // runs reports whether a container of the object has one of some images.
 func (o *object) runs(names string) bool {
 	return slices.ContainsFunc(o.workloads, func(w Workload) bool {
-		return slices.ContainsFunc(ContainerImages(w.Deployment.Spec.Template.Spec), func(image string) bool { return hasName(names, image) })
+		return slices.ContainsFunc(ContainerImages(w.Description.Template.Spec), func(image string) bool { return hasName(names, image) })
 	})
 }
 
@@ -62,7 +62,7 @@ func (o *object) runs(names string) bool {
 func (o *object) mounts(other *object) bool {
 	isOther := func(v corev1.Volume) bool { return v.ConfigMap != nil && v.ConfigMap.Name == other.key.Name }
 	return other.key.Kind == "ConfigMap" && other.key.Namespace == o.key.Namespace &&
-		slices.ContainsFunc(o.workloads, func(w Workload) bool { return slices.ContainsFunc(w.Deployment.Spec.Template.Spec.Volumes, isOther) })
+		slices.ContainsFunc(o.workloads, func(w Workload) bool { return slices.ContainsFunc(w.Description.Template.Spec.Volumes, isOther) })
 }
 
 // countHelpers turns the mentions of helpers into Jobs with as many pods as the helpers can have.
@@ -76,7 +76,7 @@ func (r *Reader) countHelpers() (jobs []Workload) {
 			counted[m.image] = true
 			pods := r.boundOf(h)
 			jobs = append(jobs, helperJob(m, pods))
-			r.Remark(BoundedHelper, nameOf(m.image)+": "+view.Noun(pods, "pod"))
+			r.Remark(BoundedHelper, nameOf(m.image)+": "+prose.Plural(pods, "pod"))
 		}
 	}
 	return jobs
@@ -87,7 +87,7 @@ type mention struct{ image, namespace string }
 
 // takeMentions removes the mentions of a helper from the objects, and returns them.
 func (r *Reader) takeMentions(h helper) (taken []mention) {
-	operators := view.Where(r.objects, func(o *object) bool { return o.runs(h.operators) })
+	operators := lists.Filter(r.objects, func(o *object) bool { return o.runs(h.operators) })
 	for _, o := range r.objects {
 		readsIt := func(operator *object) bool { return operator == o || operator.mounts(o) }
 		if h.operators != "" && !slices.ContainsFunc(operators, readsIt) {
@@ -111,7 +111,7 @@ func (r *Reader) boundOf(h helper) int {
 	bound := 0
 	for _, o := range r.objects {
 		if slices.Contains(kinds, o.key.Kind) {
-			pods := view.Sum(o.workloads, func(w Workload) int { return int(cluster.Replicas(w.Deployment)) })
+			pods := lists.Sum(o.workloads, func(w Workload) int { return int(w.Description.Replicas) })
 			bound = min(bound+cmp.Or(pods, o.instances), maxHelpers)
 		}
 	}
@@ -134,17 +134,12 @@ func instancesOf(u *unstructured.Unstructured) int {
 	case "Gateway":
 		return length(spec["listeners"])
 	case "Ingress":
-		return view.Sum(mapsIn(spec["tls"]), func(tls map[string]any) int { return length(tls["hosts"]) })
+		return lists.Sum(mapsIn(spec["tls"]), func(tls map[string]any) int { return length(tls["hosts"]) })
 	}
 	return 1
 }
 
 func helperJob(m mention, pods int) Workload {
-	d := &appsv1.Deployment{}
-	d.Kind = string(cluster.Job)
-	d.Name = nameOf(m.image)
-	d.Namespace = m.namespace
-	d.Spec.Replicas = new(int32(pods))
-	d.Spec.Template.Spec.Containers = containersOf([]string{m.image})
-	return Workload{Deployment: d}
+	job := cluster.Target{Kind: cluster.Job, Name: nameOf(m.image)}
+	return Workload{Description: cluster.DescribePods(job, m.namespace, corev1.PodSpec{Containers: containersOf([]string{m.image})}, int32(pods))}
 }

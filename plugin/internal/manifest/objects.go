@@ -178,7 +178,7 @@ func (r *Reader) keep(o *object, mappings int) {
 func (r *Reader) countKept(o *object, count int) {
 	r.kept += count
 	for _, w := range o.workloads {
-		r.kept += len(w.Deployment.Spec.Template.Spec.Containers)
+		r.kept += len(w.Description.Template.Spec.Containers)
 	}
 	if r.kept > maxKept {
 		r.refuse(o.at.Name, exceeds(maxKept, "mappings, containers and image references in workloads"))
@@ -247,7 +247,7 @@ var setAtRunTime = regexp.MustCompile(`{{[ =]*(workflow|inputs|item|steps|tasks)
 // checkImages adds an error if an image cannot be pulled as it is written. It returns false if there is nothing to price. n
 // is the node of the object.
 func (r *Reader) checkImages(o *object, n *yaml.Node, w Workload) bool {
-	pod, removed := &w.Deployment.Spec.Template.Spec, false
+	pod, removed := &w.Description.Template.Spec, false
 	for _, containers := range []*[]corev1.Container{&pod.InitContainers, &pod.Containers} {
 		*containers = slices.DeleteFunc(*containers, func(c corev1.Container) bool {
 			if !setAtRunTime.MatchString(c.Image) {

@@ -91,7 +91,7 @@ func Images(u *unstructured.Unstructured) (images []string, hasPods bool) {
 	}
 	workloads, err := parseWorkloads(u, nil, func(OwnerKey) (int64, []string) { return 0, nil })
 	for _, w := range workloads {
-		images = append(images, ContainerImages(w.Deployment.Spec.Template.Spec)...)
+		images = append(images, ContainerImages(w.Description.Template.Spec)...)
 	}
 	return images, len(workloads) > 0 || err != nil
 }

@@ -11,13 +11,14 @@ import (
 	"strconv"
 	"strings"
 
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/pullpace/pace/internal/kube/inspect"
 	kubeworkload "github.com/pullpace/pace/internal/kube/workload"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/pacer/text/prose"
+	"github.com/pullpace/pace/plugin/cluster"
+	"github.com/pullpace/pace/plugin/lists"
 )
 
 // podSet is pods of one object that run the same images.
@@ -233,13 +234,13 @@ func (s *podSets) workloads(u *unstructured.Unstructured, found []podSet, owned 
 			countedBy = fmt.Sprintf("the number of pods: %s has %d now, so that many are counted", subject, running)
 		}
 	}
-	chosenBy := fmt.Sprintf("the image of %s, because the operator of %s chooses it", view.Noun(podsOf(view.Where(found, podSet.isHalf)), "pod"), subject)
+	chosenBy := fmt.Sprintf("the image of %s, because the operator of %s chooses it", prose.Plural(podsOf(lists.Filter(found, podSet.isHalf)), "pod"), subject)
 	if s.version != "" {
 		chosenBy += ", by version " + s.version
 	}
 	spec, _ := u.Object["spec"].(map[string]any)
 	for _, set := range merged(found) {
-		w := Workload{Deployment: &appsv1.Deployment{}, countedBy: countedBy, guessed: guessed, perReplica: int32(max(set.pods/max(number(spec["replicas"]), 1), 1))}
+		w := Workload{countedBy: countedBy, guessed: guessed, perReplica: int32(max(set.pods/max(number(spec["replicas"]), 1), 1))}
 		if set.half {
 			_, images := owned(self)
 			if len(images) == 0 {
@@ -247,17 +248,14 @@ func (s *podSets) workloads(u *unstructured.Unstructured, found []podSet, owned 
 			}
 			if w.chosenBy = chosenBy; len(images) > 0 {
 				set.spec.Containers = append(set.spec.Containers, containersOf(images)...)
-				w.chosenBy += ". The estimate uses the images that such pods run now: " + view.Few(images, 3)
+				w.chosenBy += ". The estimate uses the images that such pods run now: " + prose.Few(images, 3)
 			}
 		}
-		w.Deployment.Kind = self.Kind
-		w.Deployment.Namespace = self.Namespace
-		w.Deployment.Name = name
-		w.Deployment.Spec.Template.Spec = set.spec
-		w.Deployment.Spec.Replicas = new(int32(min(set.pods, math.MaxInt32)))
+		target := cluster.Target{Kind: cluster.Kind(self.Kind), Name: name}
+		w.Description = cluster.DescribePods(target, self.Namespace, set.spec, int32(min(set.pods, math.MaxInt32)))
 		w.Most = int32(min(math.Round(float64(set.pods)*s.growth), math.MaxInt32))
 		if s.highest > 0 {
-			w.Fewest = new(int32(int64(*w.Deployment.Spec.Replicas) * min(s.fewest, s.highest) / s.highest))
+			w.Fewest = new(int32(int64(w.Description.Replicas) * min(s.fewest, s.highest) / s.highest))
 		}
 		all = append(all, w)
 	}
@@ -292,7 +290,7 @@ func uncounted(subject string, found []podSet) string {
 	return fmt.Sprintf("the number of pods that run %s: %s does not specify it, so one of each is counted", few(slices.Compact(slices.Sorted(slices.Values(images)))), subject)
 }
 
-func podsOf(sets []podSet) int64 { return view.Sum(sets, func(p podSet) int64 { return p.pods }) }
+func podsOf(sets []podSet) int64 { return lists.Sum(sets, func(p podSet) int64 { return p.pods }) }
 
 // countedBy says what the number of pods depends on. Empty: the object sets it.
 func (s *podSets) countedBy(subject string) string {
@@ -327,7 +325,7 @@ func merged(found []podSet) (sets []podSet) {
 
 // ContainerImages returns the image of each container of a pod, as it is written.
 func ContainerImages(spec corev1.PodSpec) []string {
-	return view.Each(slices.Concat(spec.InitContainers, spec.Containers), func(c corev1.Container) string { return c.Image })
+	return lists.Map(slices.Concat(spec.InitContainers, spec.Containers), func(c corev1.Container) string { return c.Image })
 }
 
 // number returns a count of pods. It is 0 for a value that is none.

@@ -16,7 +16,8 @@ import (
 
 	"github.com/pullpace/pace/internal/input"
 	"github.com/pullpace/pace/internal/shell"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/pacer/text/prose"
+	"github.com/pullpace/pace/plugin/lists"
 )
 
 // Options are what a Reader needs of its command.
@@ -168,12 +169,12 @@ func (r *Reader) parse(f file) {
 func (r *Reader) noteSkipped() {
 	const mostNamed = 3
 	const why = "skipped, because no container with an image was found"
-	skipped := view.Where(r.objects, func(o *object) bool { return o.skipped })
+	skipped := lists.Filter(r.objects, func(o *object) bool { return o.skipped })
 	if len(skipped) == 0 {
 		return
 	}
 	if file := skipped[0].at.Name; len(skipped) <= mostNamed && skipped[len(skipped)-1].at.Name == file {
-		r.options.Notef("%s: %s %s %s", file, few(view.Each(skipped, func(o *object) string { return o.subject })), view.ByCount(len(skipped), "is", "are"), why)
+		r.options.Notef("%s: %s %s %s", file, few(lists.Map(skipped, func(o *object) string { return o.subject })), prose.ByCount(len(skipped), "is", "are"), why)
 		return
 	}
 	counts := map[string]int{}
@@ -181,17 +182,17 @@ func (r *Reader) noteSkipped() {
 		counts[cmp.Or(o.key.Kind, "no kind")]++
 	}
 	kinds := slices.SortedFunc(maps.Keys(counts), func(a, b string) int { return cmp.Or(counts[b]-counts[a], cmp.Compare(a, b)) })
-	r.options.Notef("%d objects are %s: %s", len(skipped), why, few(view.Each(kinds, func(kind string) string { return fmt.Sprintf("%s (%d)", kind, counts[kind]) })))
+	r.options.Notef("%d objects are %s: %s", len(skipped), why, few(lists.Map(kinds, func(kind string) string { return fmt.Sprintf("%s (%d)", kind, counts[kind]) })))
 }
 
 // few lists the first names. A long note is cut, so there are fewer if the names are long.
 func few(names []string) string {
 	const mostNames, mostBytes = 10, 300
 	shown := mostNames
-	for shown > 1 && len(view.Few(names, shown)) > mostBytes {
+	for shown > 1 && len(prose.Few(names, shown)) > mostBytes {
 		shown--
 	}
-	return view.Few(names, shown)
+	return prose.Few(names, shown)
 }
 
 // place is where a document is.
@@ -212,7 +213,7 @@ func (r *Reader) entered(at place, line int) place {
 
 // errorAt returns an error in a line of the document. Names may have line breaks, and an error takes one line.
 func (p place) errorAt(line int, problem string) error {
-	return errors.New(view.Clean(p.Name + ": " + input.Error{Line: p.linesAbove + max(line, 1), Problem: problem}.Error()))
+	return errors.New(prose.Clean(p.Name + ": " + input.Error{Line: p.linesAbove + max(line, 1), Problem: problem}.Error()))
 }
 
 func (r *Reader) addDocument(at place, d document) {
@@ -350,7 +351,7 @@ func (r *Reader) Finish(names []string) error {
 // Err returns the mistakes in the files, one on each line, or nil.
 func (r *Reader) Err() error {
 	if r.moreErrors > 0 {
-		return errors.Join(errors.Join(r.errs...), fmt.Errorf("and %s", view.Noun(r.moreErrors, "more error")))
+		return errors.Join(errors.Join(r.errs...), fmt.Errorf("and %s", prose.Plural(r.moreErrors, "more error")))
 	}
 	return errors.Join(r.errs...)
 }

@@ -11,7 +11,6 @@ import (
 	"sigs.k8s.io/kustomize/kyaml/filesys"
 
 	"github.com/pullpace/pace/internal/input"
-	"github.com/pullpace/pace/plugin/cluster"
 )
 
 // outcome is what a Reader made of a file.
@@ -42,8 +41,8 @@ func read(text, namespace string, validation Validation) outcome {
 		out.errors = err.Error()
 	}
 	for _, w := range out.result.Workloads {
-		for _, image := range ContainerImages(w.Deployment.Spec.Template.Spec) {
-			out.pods[image] += cluster.Replicas(w.Deployment)
+		for _, image := range ContainerImages(w.Description.Template.Spec) {
+			out.pods[image] += w.Description.Replicas
 		}
 	}
 	out.notes = notes.String()

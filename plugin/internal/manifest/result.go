@@ -162,9 +162,9 @@ type workloadIndex struct {
 }
 
 func (x workloadIndex) add(w *Workload) {
-	key := OwnerKey{Kind: strings.ToLower(w.Deployment.Kind), Name: w.Deployment.Name}
+	key := OwnerKey{Kind: strings.ToLower(string(w.Description.Kind)), Name: w.Description.Name}
 	x.byName[key] = append(x.byName[key], w)
-	key.Namespace = cmp.Or(w.Deployment.Namespace, x.namespace)
+	key.Namespace = cmp.Or(w.Description.Namespace, x.namespace)
 	x.byKey[key] = append(x.byKey[key], w)
 }
 
@@ -189,14 +189,14 @@ func (x workloadIndex) find(key OwnerKey) []*Workload {
 func (r *Reader) linkRollouts(index workloadIndex) {
 	for _, o := range r.objects {
 		for _, w := range o.workloads {
-			if w.Argo == nil {
+			if w.Description.Argo == nil {
 				continue
 			}
-			sources := index.find(OwnerKey{Kind: string(cluster.Deployment), Namespace: w.Deployment.Namespace, Name: w.Argo.Source})
-			if w.Argo.Source != "" && len(sources) > 0 {
-				w.Deployment.Spec.Template = sources[0].Deployment.Spec.Template
+			sources := index.find(OwnerKey{Kind: string(cluster.Deployment), Namespace: w.Description.Namespace, Name: w.Description.Argo.Source})
+			if w.Description.Argo.Source != "" && len(sources) > 0 {
+				*w.Description.Template = *sources[0].Description.Template
 			}
-			if len(w.Deployment.Spec.Template.Spec.Containers) == 0 {
+			if len(w.Description.Template.Spec.Containers) == 0 {
 				omission := Omission{Cause: UnknownPods, Subject: o.subject + ": its pod template is not in the files"}
 				r.omit(o.at.entry, omission, fmt.Sprintf("the images of %s, whose pod template is not in the files", o.subject))
 			}
@@ -231,7 +231,7 @@ func (r *Reader) findUnpriced() (others []Unpriced) {
 	priced := map[string]bool{}
 	for _, o := range r.objects {
 		for _, w := range o.workloads {
-			for _, c := range inspect.ImageUsers(&w.Deployment.Spec.Template.Spec) {
+			for _, c := range inspect.ImageUsers(&w.Description.Template.Spec) {
 				image, _, _ := inspect.NormalImage(c.Image)
 				priced[string(image)] = true
 				priced[repositoryOf(string(image))] = true // an operator may add the tag

@@ -272,7 +272,7 @@ func (r *Reader) replaceWorkloads(l *linked, sets *podSets, found []podSet) {
 		r.addError(o.at, o.at.errorAt(o.line, o.subject+": "+err.Error()))
 	}
 	for _, w := range workloads { // several objects may share the containers of a template, and --image changes them
-		w.Deployment.Spec.Template.Spec = *w.Deployment.Spec.Template.Spec.DeepCopy()
+		w.Description.Template.Spec = *w.Description.Template.Spec.DeepCopy()
 	}
 	o.skipped = false
 	o.workloads = slices.DeleteFunc(workloads, func(w Workload) bool { return !r.checkImages(o, &yaml.Node{Line: o.line}, w) })
@@ -283,7 +283,7 @@ func (r *Reader) replaceWorkloads(l *linked, sets *podSets, found []podSet) {
 func (o *object) startNoPods() {
 	for i := range o.workloads {
 		w := &o.workloads[i]
-		w.Deployment.Spec.Replicas = new(int32(0))
+		w.Description.Scale(int32(0))
 		w.chosenBy = ""
 		w.guessed = false
 		w.countedBy = fmt.Sprintf("the number of pods: %s starts none by itself, and no object in the files names it", o.subject)

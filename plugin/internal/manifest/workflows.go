@@ -12,12 +12,12 @@ import (
 	"strings"
 
 	"go.yaml.in/yaml/v4"
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/pullpace/pace/internal/input"
 	"github.com/pullpace/pace/internal/redact"
+	"github.com/pullpace/pace/plugin/cluster"
 )
 
 // workflow is a Workflow, CronWorkflow, WorkflowTemplate or ClusterWorkflowTemplate of Argo Workflows.
@@ -98,12 +98,8 @@ func (r *Reader) addRun(o *object, run *workflowRun) {
 		r.leaveOut(UnknownPods, o, why)
 	}
 	for _, set := range merged(run.sets) {
-		w := Workload{Deployment: &appsv1.Deployment{}, countedBy: run.countedBy}
-		w.Deployment.Kind = o.key.Kind
-		w.Deployment.Namespace = o.key.Namespace
-		w.Deployment.Name = run.workflow.name
-		w.Deployment.Spec.Template.Spec = set.spec
-		w.Deployment.Spec.Replicas = new(int32(min(set.pods, math.MaxInt32)))
+		target := cluster.Target{Kind: cluster.Kind(o.key.Kind), Name: run.workflow.name}
+		w := Workload{Description: cluster.DescribePods(target, o.key.Namespace, set.spec, int32(min(set.pods, math.MaxInt32))), countedBy: run.countedBy}
 		if r.checkImages(o, &yaml.Node{Line: o.line}, w) {
 			o.workloads = append(o.workloads, w)
 		}

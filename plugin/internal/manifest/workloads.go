@@ -6,9 +6,12 @@ import (
 	"slices"
 	"strings"
 
-	appsv1 "k8s.io/api/apps/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	kubeworkload "github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/plugin/cluster"
@@ -16,21 +19,17 @@ import (
 
 // Workload is pods of one object that run the same images.
 type Workload struct {
-	// Deployment describes the pods. Its Kind is that of the object.
-	Deployment *appsv1.Deployment
-	// Argo is set if the object is an Argo Rollout.
-	Argo *cluster.Argo
+	// Description has the object and its pods.
+	Description *cluster.Workload
 	// Unpriced are images that the object mentions, and that no workload in the files runs.
 	Unpriced []Unpriced
-	// Object is the decoded object if its kind is built in, such as an *appsv1.StatefulSet. Otherwise it is nil.
-	Object runtime.Object
-	// Unscaled is the number of pods before an autoscaler adds any, or nil without one. Deployment has the maximum.
+	// Unscaled is the number of pods before an autoscaler adds any, or nil without one. Description has the maximum.
 	Unscaled *int32
 	// Autoscaled says that an autoscaler sets the number of pods. It is also set if the object starts above the maximum.
 	Autoscaled bool
-	// Fewest is the number of pods before an object scales to a maximum of its own, or nil without one. Deployment has the maximum.
+	// Fewest is the number of pods before an object scales to a maximum of its own, or nil without one. Description has the maximum.
 	Fewest *int32
-	// Most is the maximum of an object that also sets a number of pods, or 0. Deployment has that number.
+	// Most is the maximum of an object that also sets a number of pods, or 0. Description has that number.
 	Most int32
 
 	countedBy  string // what the number of pods depends on; empty if the object sets it
@@ -53,7 +52,7 @@ func (w Workload) CountedBy() string { return w.countedBy }
 
 // mayPullMore reports whether there may be more pulls than the workload describes. Operators add pods and images of their own.
 func (w Workload) mayPullMore() bool {
-	return w.open || w.chosenBy != "" || kubeworkload.KindOf(w.Deployment.Kind).Short == ""
+	return w.open || w.chosenBy != "" || kubeworkload.KindOf(string(w.Description.Kind)).Short == ""
 }
 
 // workloadKind returns the kind of workload that has a name, in any letter case. It is empty if there is none.
@@ -104,30 +103,18 @@ func parseRollout(u *unstructured.Unstructured) ([]Workload, error) {
 	if err != nil {
 		return nil, err
 	}
-	return []Workload{{Deployment: argo.AsDeployment(), Argo: argo}}, nil
+	return []Workload{{Description: argo.Describe()}}, nil
 }
 
 // parseTemplate describes a workload whose spec has a pod template.
 func parseTemplate(u *unstructured.Unstructured, kind cluster.Kind, spec map[string]any, typed any) ([]Workload, error) {
-	d, decoded := typed.(*appsv1.Deployment)
-	if !decoded {
-		d = &appsv1.Deployment{}
-		shared := spec
-		if kind != cluster.Deployment { // other kinds may have other types in fields of the same name
-			shared = map[string]any{"replicas": spec["replicas"], "template": spec["template"]}
-			if parallelism := spec["parallelism"]; parallelism != nil && isJob(kind) {
-				shared["replicas"] = parallelism
-			}
-		}
-		if err := decode(map[string]any{"metadata": u.Object["metadata"], "spec": shared}, d); err != nil {
-			return nil, err
-		}
+	d, err := describe(u, kind, spec, typed)
+	if err != nil {
+		return nil, err
 	}
-	d.Kind = string(kind)
 	d.Name = cmp.Or(d.Name, d.GenerateName)
-	w := Workload{Deployment: d}
-	w.Object, _ = typed.(runtime.Object)
-	completions, atOnce := number(spec["completions"]), int64(cluster.Replicas(d))
+	w := Workload{Description: d}
+	completions, atOnce := number(spec["completions"]), int64(d.Replicas)
 	if !isJob(kind) { // there it is an unknown field
 		completions = 0
 	}
@@ -135,9 +122,35 @@ func parseTemplate(u *unstructured.Unstructured, kind cluster.Kind, spec map[str
 		w.open = true
 		w.countedBy = fmt.Sprintf("the number of nodes that will pull: %s %s runs %d pods, %d at a time, so %d are counted", kind, d.Name, completions, atOnce, atOnce)
 	} else if completions > 0 { // a Job starts no more pods than it has to complete
-		d.Spec.Replicas = new(int32(completions))
+		d.Scale(int32(completions))
 	}
 	return []Workload{w}, nil
+}
+
+// describe asks the adapter of an object's kind. Without one, it reads the fields that all workloads share.
+func describe(u *unstructured.Unstructured, kind cluster.Kind, spec map[string]any, typed any) (*cluster.Workload, error) {
+	object, _ := typed.(client.Object)
+	if w := cluster.Describe(object); w != nil {
+		return w, nil
+	}
+	replicas := spec["replicas"]
+	if parallelism := spec["parallelism"]; parallelism != nil && isJob(kind) {
+		replicas = parallelism
+	}
+	var shared struct {
+		Metadata metav1.ObjectMeta `json:"metadata"`
+		Spec     struct {
+			Replicas *int32                 `json:"replicas"`
+			Template corev1.PodTemplateSpec `json:"template"`
+		} `json:"spec"`
+	}
+	fields := map[string]any{"metadata": u.Object["metadata"], "spec": map[string]any{"replicas": replicas, "template": spec["template"]}}
+	if err := decode(fields, &shared); err != nil {
+		return nil, err
+	}
+	return &cluster.Workload{
+		ObjectMeta: shared.Metadata, Kind: kind, Template: &shared.Spec.Template, Replicas: ptr.Deref(shared.Spec.Replicas, 1), Object: object,
+	}, nil
 }
 
 // mapAt returns the mapping at a path, or nil.

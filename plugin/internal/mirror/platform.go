@@ -5,7 +5,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/plugin/lists"
 )
 
 // Platform decides where the container runtime of a node is configured, and whether users may do that. The values are
@@ -86,7 +86,7 @@ func PlatformsOf(nodes []corev1.Node) []Platform {
 	}
 	var platforms []Platform
 	for i := range nodes {
-		platforms = view.AppendNew(platforms, PlatformOf(&nodes[i]))
+		platforms = lists.AppendNew(platforms, PlatformOf(&nodes[i]))
 	}
 	return platforms
 }

@@ -10,13 +10,14 @@ import (
 	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
 // Sample returns up to perPool nodes of each pool. It prefers new nodes, because they show what the pool's next nodes will do.
 // label names the pool, and may be empty.
 func Sample(nodes []corev1.Node, label string, perPool int) []view.MirrorNode {
-	usable := view.Where(nodes, func(n corev1.Node) bool {
+	usable := lists.Filter(nodes, func(n corev1.Node) bool {
 		return inspect.TakesPods(&n) && !gate.NodeHeld(&n) && n.DeletionTimestamp == nil && n.Status.NodeInfo.OperatingSystem != "windows"
 	})
 	slices.SortFunc(usable, func(a, b corev1.Node) int {
@@ -76,7 +77,7 @@ func (h Holders) add(image string, nodes ...string) {
 // DefaultImages returns small images of Docker Hub, first those that no node is known to have.
 func DefaultImages(holders Holders) []string {
 	tags := []string{"1.36.0", "1.35.0", "1.34.1", "1.34.0", "1.33.1", "1.33.0", "1.32.1", "1.32.0", "1.31.1", "1.31.0"}
-	images := view.Each(tags, func(tag string) string { return core.DockerHub + "/library/busybox:" + tag })
+	images := lists.Map(tags, func(tag string) string { return core.DockerHub + "/library/busybox:" + tag })
 	slices.SortStableFunc(images, func(a, b string) int { return cmp.Compare(holders[a].Len(), holders[b].Len()) })
 	return images
 }

@@ -8,7 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/pullpace/pace/pacer/core"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/plugin/lists"
 )
 
 const (
@@ -36,7 +36,7 @@ func (m Mirror) Settings(nodes []corev1.Node) []string {
 		}
 	}
 	for _, p := range PlatformsOf(nodes) {
-		lines = view.AppendNew(lines, strings.Join(m.settingsOf(p), "\n"))
+		lines = lists.AppendNew(lines, strings.Join(m.settingsOf(p), "\n"))
 	}
 	return lines
 }

@@ -12,6 +12,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/pacer/text/prose"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -113,11 +115,11 @@ func (t *Trial) Report(nodes []corev1.Node, unknown UnknownError) view.MirrorChe
 	switch undecided := t.With(view.MirrorUnknown); {
 	case len(bypassing) > 0:
 		r.Verdict = view.MirrorBypassed
-		r.Summary = fmt.Sprintf("%d of %d tested nodes %s %s for %s: %s", len(bypassing), len(t.Nodes), view.ByCount(len(bypassing), "bypasses", "bypass"), t.Mirror.Kind, r.Registry, view.Few(bypassing, 10))
-		r.Configuration = strings.Join(t.Mirror.Settings(view.Where(nodes, func(n corev1.Node) bool { return slices.Contains(bypassing, n.Name) })), "\n")
+		r.Summary = fmt.Sprintf("%d of %d tested nodes %s %s for %s: %s", len(bypassing), len(t.Nodes), prose.ByCount(len(bypassing), "bypasses", "bypass"), t.Mirror.Kind, r.Registry, prose.Few(bypassing, 10))
+		r.Configuration = strings.Join(t.Mirror.Settings(lists.Filter(nodes, func(n corev1.Node) bool { return slices.Contains(bypassing, n.Name) })), "\n")
 	case len(undecided) > 0 || unknown != "":
 		r.Verdict = view.MirrorUnknown
-		r.Summary = cmp.Or(string(unknown), "there is no result for "+view.Few(undecided, 10))
+		r.Summary = cmp.Or(string(unknown), "there is no result for "+prose.Few(undecided, 10))
 	default:
 		r.Verdict = view.MirrorUsed
 		r.Summary = fmt.Sprintf("all %d tested nodes pull from %s through %s", len(t.Nodes), r.Registry, t.Mirror.Kind)
@@ -127,8 +129,8 @@ func (t *Trial) Report(nodes []corev1.Node, unknown UnknownError) view.MirrorChe
 
 // With returns the names of the nodes that have a result.
 func (t *Trial) With(result string) []string {
-	matching := view.Where(t.Nodes, func(n view.MirrorNode) bool { return n.Result == result })
-	return view.Each(matching, func(n view.MirrorNode) string { return n.Name })
+	matching := lists.Filter(t.Nodes, func(n view.MirrorNode) bool { return n.Result == result })
+	return lists.Map(matching, func(n view.MirrorNode) string { return n.Name })
 }
 
 func alreadyHas(image string) string {

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -70,7 +71,7 @@ func TestOnlyNodesThatBypassTheMirrorAreNamed(t *testing.T) {
 			}
 			c := &fakeCluster{nodes: []byte(nodes), peers: kind == Spegel, mirrored: map[string]bool{}}
 			err := trial.Run(t.Context(), c)
-			got := strings.Join(view.Each(trial.Nodes, func(n view.MirrorNode) string { return signs[n.Result] }), "")
+			got := strings.Join(lists.Map(trial.Nodes, func(n view.MirrorNode) string { return signs[n.Result] }), "")
 			if pods, pulls := trial.Cost(); got != want || err != nil || c.pods > pods || c.pulls > pulls {
 				t.Errorf("%s on %s: %s (%v), want %s; %d of %d pods and %d of %d pulls", kind, nodes, got, err, want, c.pods, pods, c.pulls, pulls)
 			}
@@ -177,7 +178,7 @@ func TestANodesOwnCopyProvesNoPeer(t *testing.T) {
 	}
 
 	c.names = sets.New[string]()
-	pods := view.Each([]string{"a", "b", "c"}, func(node string) corev1.Pod {
+	pods := lists.Map([]string{"a", "b", "c"}, func(node string) corev1.Pod {
 		status := corev1.ContainerStatus{Image: "busybox:1.36.0", ImageID: "sha256:aa"}
 		return corev1.Pod{Spec: corev1.PodSpec{NodeName: node}, Status: corev1.PodStatus{InitContainerStatuses: []corev1.ContainerStatus{status}}}
 	})

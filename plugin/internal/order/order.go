@@ -13,7 +13,6 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/cli"
-	"github.com/pullpace/pace/plugin/internal/workloads"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -88,7 +87,7 @@ func (o *Options) Patch(ctx context.Context, t cluster.Target, obj client.Object
 func (o *Options) AsCommand(cmd *cobra.Command, carryOut func(context.Context, cluster.Target, client.Object) error) *cobra.Command {
 	cmd.Args = cli.ArgCount(1, 1)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		t, err := cli.ParseTarget(args[0], o.Verb, cluster.Deployment, cluster.StatefulSet, cluster.DaemonSet, cluster.Rollout, cluster.PullBudget)
+		t, err := cli.ParseTarget(args[0], o.Verb, append(cluster.RollingKinds(), cluster.PullBudget)...)
 		if err != nil {
 			return err
 		}
@@ -99,7 +98,7 @@ func (o *Options) AsCommand(cmd *cobra.Command, carryOut func(context.Context, c
 		if err := o.Session.RefuseSkew(o.Controller); err != nil {
 			return err
 		}
-		obj, err := workloads.GetObject(ctx, o.Cluster.Client, o.Cluster.Namespace, t)
+		obj, err := cluster.GetObject(ctx, o.Cluster.Client, o.Cluster.Namespace, t)
 		if err != nil {
 			return err
 		}

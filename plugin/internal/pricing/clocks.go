@@ -4,7 +4,6 @@ import (
 	"context"
 	"time"
 
-	appsv1 "k8s.io/api/apps/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/internal/kube/estimate"
@@ -16,7 +15,7 @@ import (
 )
 
 // addClocks adds the timeouts of other tools that may run out before the last pod starts.
-func addClocks(ctx context.Context, s *cli.Session, c client.Reader, cost *view.Cost, d *appsv1.Deployment, deleteFirst string) {
+func addClocks(ctx context.Context, s *cli.Session, c client.Reader, cost *view.Cost, w *cluster.Workload, deleteFirst string) {
 	if cost.Finish.IsZero() {
 		return
 	}
@@ -38,22 +37,22 @@ func addClocks(ctx context.Context, s *cli.Session, c client.Reader, cost *view.
 		advice += ". Set --timeout " + estimate.HelmTimeout(cost.Finish.To.Sub(s.Env.Now())) + ". After a timeout, --rollback-on-failure (--atomic) rolls back the release"
 	}
 	add("helm --wait", estimate.HelmWait.String(), helm, advice)
-	if seconds := d.Spec.ProgressDeadlineSeconds; seconds != nil {
-		limit := time.Duration(*seconds) * time.Second
+	if d := w.Deployment(); d != nil && d.Spec.ProgressDeadlineSeconds != nil {
+		limit := time.Duration(*d.Spec.ProgressDeadlineSeconds) * time.Second
 		breaks, why := breaksAfter(limit), ""
 		if deleteFirst == string(v1alpha1.SurgeOnly) && cost.NotHeld == "" && cost.PullFirst == "" {
 			breaks, why = "no", "Pace extends this deadline while pods are held"
 		}
 		add("progressDeadlineSeconds", limit.String(), breaks, why)
 	}
-	if canary, found := cluster.CanaryOf(ctx, c, d); found {
+	if canary, found := cluster.CanaryOf(ctx, c, w); found {
 		breaks, why := breaksAfter(canary.Deadline), "Canary "+canary.Name+" has its own deadline, which Pace does not extend"
 		if breaks != "no" {
 			why += ". Flagger then rolls back. Raise spec.progressDeadlineSeconds in the Canary"
 		}
 		add("Flagger deadline", canary.Deadline.String(), breaks, why)
 	}
-	manager := cluster.ManagedBy(d)
+	manager := cluster.ManagedBy(w)
 	switch release, isRelease := cluster.HelmReleaseOf(ctx, c, manager); {
 	case isRelease:
 		cost.Breaks = append(cost.Breaks, helmReleaseClock(manager, release, breaksAfter(release.Timeout), cost.Finish.To.Sub(s.Env.Now())))

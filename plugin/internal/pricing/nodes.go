@@ -21,6 +21,7 @@ import (
 	"github.com/pullpace/pace/plugin/internal/copies"
 	"github.com/pullpace/pace/plugin/internal/holds"
 	"github.com/pullpace/pace/plugin/internal/inventory"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/setup"
 	"github.com/pullpace/pace/plugin/view"
 )
@@ -108,7 +109,7 @@ func Nodes(ctx context.Context, s *cli.Session, c *cluster.Cluster, name string,
 	if q.Allowed != nil {
 		cost.Now = new(int32(*q.Allowed))
 	}
-	cost.Images, cost.Accounts = view.Each(q.Images, imageView), AccountViews(q.Accounts)
+	cost.Images, cost.Accounts = lists.Map(q.Images, imageView), AccountViews(q.Accounts)
 	for i := range cost.Images {
 		cost.Images[i].Workloads = q.Workloads[i]
 	}

@@ -27,7 +27,7 @@ import (
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/cli"
-	"github.com/pullpace/pace/plugin/internal/workloads"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/setup"
 	"github.com/pullpace/pace/plugin/view"
 )
@@ -47,18 +47,18 @@ const (
 )
 
 // Workload returns what it costs to start every pod of w, whether they would wait, and what such a wait would break.
-func Workload(ctx context.Context, s *cli.Session, c *cluster.Cluster, w workloads.Workload) (view.Cost, error) {
-	d := w.Deployment
+func Workload(ctx context.Context, s *cli.Session, c *cluster.Cluster, w *cluster.Workload) (view.Cost, error) {
+	w = withClaims(w)
 	cost := view.Cost{
-		Namespace: d.Namespace, Workload: cluster.WorkloadOf(d).String(), Replicas: cluster.Replicas(d), Pods: cluster.Replicas(d),
+		Namespace: w.Namespace, Workload: w.Target().String(), Replicas: w.Replicas, Pods: w.Replicas,
 		Source: byClient, Verdict: v1alpha1.QuoteUnknown, Images: []view.Image{}, Accounts: []view.Account{},
 	}
-	for _, container := range slices.Concat(d.Spec.Template.Spec.InitContainers, d.Spec.Template.Spec.Containers) {
+	for _, container := range slices.Concat(w.Template.Spec.InitContainers, w.Template.Spec.Containers) {
 		if _, _, ok := inspect.NormalImage(container.Image); !ok {
 			return cost, fmt.Errorf("container %s: %q is not an image reference; nothing was changed", container.Name, redact.Value(container.Image))
 		}
 	}
-	if len(inspect.Pulls(&d.Spec.Template.Spec)) == 0 { // only its operator knows what they run
+	if len(inspect.Pulls(&w.Template.Spec)) == 0 { // only its operator knows what they run
 		cost.Unknown = w.Unknown
 		return cost, nil
 	}
@@ -73,39 +73,39 @@ func Workload(ctx context.Context, s *cli.Session, c *cluster.Cluster, w workloa
 	}
 	cost.Source = source
 	addQuote(&cost, quote)
-	if cluster.Kind(d.Kind) == cluster.DaemonSet { // one pod on each node
+	if w.Kind.RunsOnEachNode() {
 		cost.Replicas, cost.Pods = quote.Pods, quote.Pods
 	}
-	if expected := expectedStart(ctx, c.Client, d); !expected.IsZero() {
+	if expected := expectedStart(ctx, c.Client, w); !expected.IsZero() {
 		cost.Finish = expected
 	}
 	if controller.Alive(s.Env.Now()) {
-		cost.PullFirst = string(w.PullFirst(ctx, c.Client))
+		cost.PullFirst = string(pullFirstOf(ctx, c.Client, w))
 	}
 	if cost.PullFirst != "" && (cost.NotHeld == string(core.Recreate) || cost.NotHeld == string(core.Excluded)) {
 		cost.NotHeld = "" // the new pods get no gate, but their pulls wait all the same
 	}
-	addClocks(ctx, s, c.Client, &cost, d, quote.DeleteFirst)
-	addQuotas(ctx, s, c.Client, &cost, d, quote.DeleteFirst)
+	addClocks(ctx, s, c.Client, &cost, w, quote.DeleteFirst)
+	addQuotas(ctx, s, c.Client, &cost, w, quote.DeleteFirst)
 	switch { // the steps of an Argo Rollout may wait, its pods never do
 	case w.Argo == nil:
 	case w.Argo.Gated:
 		cost.NotHeld = ""
 	default:
 		cost.NotHeld = string(core.Excluded)
-		cost.Unknown = append(cost.Unknown, "whether a step would wait, because none of its steps is \""+workloads.GateStep+"\"")
+		cost.Unknown = append(cost.Unknown, "whether a step would wait, because none of its steps is \""+cluster.GateStep+"\"")
 	}
-	cost.Unknown = append(cost.Unknown, unpacedByPullSecrets(ctx, c.Client, d, quote)...)
+	cost.Unknown = append(cost.Unknown, unpacedByPullSecrets(ctx, c.Client, w, quote)...)
 	cost.Unknown = append(cost.Unknown, w.Unknown...)
 	return cost, nil
 }
 
 // withServiceAccountSecrets returns the pod template of a workload, with the pull secrets that admission will add from
 // the ServiceAccount. If the user may not read the ServiceAccount, it returns the template as it is.
-func withServiceAccountSecrets(ctx context.Context, c client.Reader, d *appsv1.Deployment) *corev1.PodTemplateSpec {
-	template := d.Spec.Template.DeepCopy()
+func withServiceAccountSecrets(ctx context.Context, c client.Reader, w *cluster.Workload) *corev1.PodTemplateSpec {
+	template := w.Template.DeepCopy()
 	var account corev1.ServiceAccount
-	key := client.ObjectKey{Namespace: d.Namespace, Name: ruleset.ServiceAccountOf(&template.Spec)}
+	key := client.ObjectKey{Namespace: w.Namespace, Name: ruleset.ServiceAccountOf(&template.Spec)}
 	if len(template.Spec.ImagePullSecrets) == 0 && c.Get(ctx, key, &account) == nil {
 		template.Spec.ImagePullSecrets = account.ImagePullSecrets
 	}
@@ -114,7 +114,7 @@ func withServiceAccountSecrets(ctx context.Context, c client.Reader, d *appsv1.D
 
 // unpacedByPullSecrets explains why pulls from Docker Hub have no price although there is a PullBudget for it. It
 // returns nothing if pull secrets are not the cause.
-func unpacedByPullSecrets(ctx context.Context, c client.Reader, d *appsv1.Deployment, quote v1alpha1.PodQuote) []string {
+func unpacedByPullSecrets(ctx context.Context, c client.Reader, w *cluster.Workload, quote v1alpha1.PodQuote) []string {
 	unpaced := slices.ContainsFunc(quote.Images, func(i v1alpha1.QuotedImage) bool {
 		return i.Account == "" && core.Image(i.Image).Host() == core.DockerHub
 	})
@@ -122,9 +122,9 @@ func unpacedByPullSecrets(ctx context.Context, c client.Reader, d *appsv1.Deploy
 		return nil
 	}
 	budgets, _ := cluster.FiguresOfBudgets(ctx, c) // without them the price still says that nothing paces the image
-	template := withServiceAccountSecrets(ctx, c, d)
+	template := withServiceAccountSecrets(ctx, c, w)
 	for i := range budgets {
-		if secrets := ruleset.ExcludingSecrets(&budgets[i], core.DockerHub, d.Namespace, &template.Spec); len(secrets) > 0 {
+		if secrets := ruleset.ExcludingSecrets(&budgets[i], core.DockerHub, w.Namespace, &template.Spec); len(secrets) > 0 {
 			return []string{fmt.Sprintf("the rate limit of pull secret %s, so these pulls from Docker Hub are not paced. %s",
 				strings.Join(secrets, ", "), ruleset.HowToPacePullSecrets(budgets[i].Name))}
 		}
@@ -138,7 +138,7 @@ func addQuote(cost *view.Cost, q v1alpha1.PodQuote) {
 	cost.Nodes, cost.Unknown, cost.Finish, cost.HoldUntil = q.Nodes, q.Unknown, cluster.Window(&q.Finish), q.HoldUntil
 	cost.Gated, cost.MaxGated, cost.Placement = q.Gated, q.MaxGated, q.Placement
 	cost.Packing = q.Packing
-	cost.Images, cost.Accounts = view.Each(q.Images, imageView), AccountViews(q.Accounts)
+	cost.Images, cost.Accounts = lists.Map(q.Images, imageView), AccountViews(q.Accounts)
 	if q.Placement != "" {
 		cost.Pulls, cost.Alone = new(view.Units(q.Pulls)), new(view.Units(q.Alone))
 	}
@@ -149,11 +149,11 @@ func addQuote(cost *view.Cost, q v1alpha1.PodQuote) {
 
 // expectedStart returns when the last pod starts that already waits with the same images. Zero: none waits. This time
 // is better than the quote's, which takes those pods for further demand.
-func expectedStart(ctx context.Context, c client.Reader, d *appsv1.Deployment) (last view.Window) {
-	pods, _ := cluster.HeldPods(ctx, c, d.Namespace) // without them the price is only less exact
+func expectedStart(ctx context.Context, c client.Reader, w *cluster.Workload) (last view.Window) {
+	pods, _ := cluster.HeldPods(ctx, c, w.Namespace) // without them the price is only less exact
 	sameImage := func(a, b corev1.Container) bool { return a.Image == b.Image }
 	pods = slices.DeleteFunc(pods, func(p corev1.Pod) bool {
-		return cluster.OwnerOf(&p) != cluster.WorkloadOf(d).String() || !slices.EqualFunc(p.Spec.Containers, d.Spec.Template.Spec.Containers, sameImage)
+		return cluster.OwnerOf(&p) != w.Target().String() || !slices.EqualFunc(p.Spec.Containers, w.Template.Spec.Containers, sameImage)
 	})
 	for _, group := range cluster.Groups(pods) {
 		if group.Expected.To.After(last.To) {
@@ -165,20 +165,17 @@ func expectedStart(ctx context.Context, c client.Reader, d *appsv1.Deployment) (
 
 // quote gets a price from the controller. If it gives none, the plugin computes one, which takes the right to list
 // nodes.
-func quote(ctx context.Context, s *cli.Session, c client.Client, w workloads.Workload, controllerWorks bool) (quote v1alpha1.PodQuote, source string, err error) {
-	d := w.Deployment
+func quote(ctx context.Context, s *cli.Session, c client.Client, w *cluster.Workload, controllerWorks bool) (quote v1alpha1.PodQuote, source string, err error) {
 	if !controllerWorks {
-		return quoteLocally(ctx, s, c, d, false)
+		return quoteLocally(ctx, s, c, w, false)
 	}
-	ask := v1alpha1.QuoteAsk{Kind: string(cluster.WorkloadOf(d).Kind), Name: d.Name, Pods: cluster.Replicas(d)}
+	ask := v1alpha1.QuoteAsk{Kind: string(w.Kind), Name: w.Name, Pods: w.Replicas}
 	ask.DeadlineSeconds = int32(workload.PodDeadline(w.Object).Seconds())
-	if cluster.WorkloadOf(d).Paced() == nil {
-		ask.Strategy = &d.Spec.Strategy
-	}
+	ask.Strategy = strategyOf(w)
 	quote, refused, noAnswer := AskController(ctx, s, c, func() client.Object {
-		template := d.Spec.Template.DeepCopy()
+		template := w.Template.DeepCopy()
 		pod := &corev1.Pod{Spec: template.Spec}
-		pod.Namespace, pod.GenerateName = d.Namespace, "pace-quote-"
+		pod.Namespace, pod.GenerateName = w.Namespace, "pace-quote-"
 		pod.Labels, pod.Annotations = template.Labels, map[string]string{v1alpha1.AnnotationQuote: ask.String()}
 		return pod
 	})
@@ -186,7 +183,7 @@ func quote(ctx context.Context, s *cli.Session, c client.Client, w workloads.Wor
 	if failed == nil && len(quote.Accounts) > 0 {
 		return quote, byController, nil
 	}
-	local, source, err := quoteLocally(ctx, s, c, d, true)
+	local, source, err := quoteLocally(ctx, s, c, w, true)
 	switch {
 	case failed == nil && (err != nil || len(local.Accounts) == 0 || source == byBoth): // the controller saw the same PullBudgets
 		return quote, byController, nil
@@ -223,9 +220,9 @@ func AskController(ctx context.Context, s *cli.Session, c client.Client, newObje
 
 // quoteLocally computes a price from what the user may list. It needs nodes; with the namespace and pods it is more
 // exact. Without any PullBudget nothing waits, and it uses those that `install` would propose.
-func quoteLocally(ctx context.Context, s *cli.Session, c client.Reader, d *appsv1.Deployment, controllerWorks bool) (quote v1alpha1.PodQuote, source string, err error) {
+func quoteLocally(ctx context.Context, s *cli.Session, c client.Reader, w *cluster.Workload, controllerWorks bool) (quote v1alpha1.PodQuote, source string, err error) {
 	in := estimate.ToQuote{Class: core.ClassRollout, Now: s.Env.Now(), Turning: controllerWorks}
-	in.Template, in.Replicas, in.EachNode = withServiceAccountSecrets(ctx, c, d), int(cluster.Replicas(d)), cluster.Kind(d.Kind) == cluster.DaemonSet
+	in.Template, in.Replicas, in.EachNode = withServiceAccountSecrets(ctx, c, w), int(w.Replicas), w.Kind.RunsOnEachNode()
 	var unknown []string
 	if in.Budgets, in.Rules, unknown, err = rulesOf(cluster.Budgets(ctx, c)); err != nil {
 		return quote, "", err
@@ -235,9 +232,9 @@ func quoteLocally(ctx context.Context, s *cli.Session, c client.Reader, d *appsv
 		var census setup.Census
 		census.Add(&corev1.Pod{Spec: in.Template.Spec})
 		// Pulls with a pull secret are priced as if Pace had a copy of it. Otherwise they would have no price.
-		secrets := view.Each(in.Template.Spec.ImagePullSecrets, func(ref corev1.LocalObjectReference) string { return ref.Name })
+		secrets := lists.Map(in.Template.Spec.ImagePullSecrets, func(ref corev1.LocalObjectReference) string { return ref.Name })
 		var notes []string
-		in.Budgets, notes = proposedBudgets(s, census, ruleset.Known{Secrets: view.Where(secrets, func(name string) bool { return name != "" })})
+		in.Budgets, notes = proposedBudgets(s, census, ruleset.Known{Secrets: lists.Filter(secrets, func(name string) bool { return name != "" })})
 		unknown = append(unknown, notes...)
 		in.Rules, _ = ruleset.NewRules(in.Budgets, nil)
 	}
@@ -246,10 +243,10 @@ func quoteLocally(ctx context.Context, s *cli.Session, c client.Reader, d *appsv
 		return quote, "", err
 	}
 	var ns corev1.Namespace
-	if c.Get(ctx, client.ObjectKey{Name: d.Namespace}, &ns) == nil {
+	if c.Get(ctx, client.ObjectKey{Name: w.Namespace}, &ns) == nil {
 		in.Namespace = &ns
 	} else { // the name alone tells which pull secrets are known to be anonymous
-		in.Namespace = &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: d.Namespace, Labels: map[string]string{corev1.LabelMetadataName: d.Namespace}}}
+		in.Namespace = &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: w.Namespace, Labels: map[string]string{corev1.LabelMetadataName: w.Namespace}}}
 	}
 	pods, _ := cluster.List[corev1.Pod](ctx, c, "pods", &corev1.PodList{}, nil)
 	in.Fleet = estimate.FleetOf(nodes, pods)
@@ -275,7 +272,7 @@ func imageView(i v1alpha1.QuotedImage) view.Image {
 }
 
 func AccountViews(accounts []v1alpha1.QuotedAccount) []view.Account {
-	return view.Each(accounts, func(a v1alpha1.QuotedAccount) view.Account {
+	return lists.Map(accounts, func(a v1alpha1.QuotedAccount) view.Account {
 		return view.Account{
 			Name: a.Account, Needs: view.Units(a.Needs), Free: a.Free, ReadAt: a.ReadAt, ReadingTooOld: a.ReadingTooOld, Unlimited: a.Unlimited, SeenAs: a.SeenAs,
 			Limit: a.Limit, WindowSeconds: int64(ptr.Deref(a.Window, metav1.Duration{}).Seconds()), More: cluster.Window(&a.More),

@@ -8,9 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
 	podresources "k8s.io/component-helpers/resource"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -24,18 +22,18 @@ import (
 
 // addQuotas adds what the rollout needs of each ResourceQuota while its new pods wait. A pod counts from its creation
 // on, held or not.
-func addQuotas(ctx context.Context, s *cli.Session, c client.Reader, cost *view.Cost, d *appsv1.Deployment, deleteFirst string) {
+func addQuotas(ctx context.Context, s *cli.Session, c client.Reader, cost *view.Cost, w *cluster.Workload, deleteFirst string) {
 	var list corev1.ResourceQuotaList
-	if err := c.List(ctx, &list, client.InNamespace(d.Namespace)); err != nil {
+	if err := c.List(ctx, &list, client.InNamespace(w.Namespace)); err != nil {
 		cost.Unknown = append(cost.Unknown, fmt.Sprintf("the quota it uses: %v", s.ExplainError(err)))
 		return
 	}
 	if len(list.Items) == 0 {
 		return
 	}
-	cost.Surge = extraPods(ctx, c, d, deleteFirst)
+	cost.Surge = extraPods(ctx, c, w, deleteFirst)
 	slices.SortFunc(list.Items, func(a, b corev1.ResourceQuota) int { return cmp.Compare(a.Name, b.Name) })
-	pod := &corev1.Pod{Spec: d.Spec.Template.Spec}
+	pod := &corev1.Pod{Spec: w.Template.Spec}
 	requests, limits := podresources.PodRequests(pod, podresources.PodResourcesOptions{}), podresources.PodLimits(pod, podresources.PodResourcesOptions{})
 	for _, quota := range list.Items {
 		for _, name := range slices.Sorted(maps.Keys(quota.Status.Hard)) {
@@ -60,16 +58,19 @@ func addQuotas(ctx context.Context, s *cli.Session, c client.Reader, cost *view.
 	}
 }
 
-// extraPods returns how many more pods there are while the new ones wait: all of a new Deployment, else its surge.
-func extraPods(ctx context.Context, c client.Reader, d *appsv1.Deployment, deleteFirst string) int32 {
-	surge, unavailable := workload.Bounds(d)
+// extraPods returns how many more pods there are while the new ones wait: all of a workload that is new or has no rollouts, else its surge.
+func extraPods(ctx context.Context, c client.Reader, w *cluster.Workload, deleteFirst string) int32 {
 	switch {
-	case d.UID == "" && apierrors.IsNotFound(c.Get(ctx, client.ObjectKeyFromObject(d), &appsv1.Deployment{})):
-		return cluster.Replicas(d)
-	case d.Spec.Strategy.Type == appsv1.RecreateDeploymentStrategyType:
+	case !slices.Contains(cluster.RollingKinds(), w.Kind), isNew(ctx, c, w):
+		return w.Replicas
+	case w.Argo != nil:
+		return (w.Replicas + 3) / 4 // the default of maxSurge
+	case w.Deployment() == nil, workload.DeletesAllFirst(w.Object):
 		return 0
-	case deleteFirst == string(v1alpha1.SurgeOnly) && unavailable > 0:
-		return min(max(surge, 1), cluster.Replicas(d)) // Pace lets no old pod go first, so there must be one new pod more
+	}
+	surge, unavailable := workload.Bounds(w.Deployment())
+	if deleteFirst == string(v1alpha1.SurgeOnly) && unavailable > 0 {
+		return min(max(surge, 1), w.Replicas) // Pace lets no old pod go first, so there must be one new pod more
 	}
 	return surge
 }

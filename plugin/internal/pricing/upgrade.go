@@ -15,6 +15,7 @@ import (
 	"github.com/pullpace/pace/plugin/internal/cli"
 	"github.com/pullpace/pace/plugin/internal/copies"
 	"github.com/pullpace/pace/plugin/internal/inventory"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate"
 	"github.com/pullpace/pace/simulate/report"
@@ -65,9 +66,9 @@ func (u Upgrade) simulate(ctx context.Context, s *cli.Session, objects *inventor
 	if err != nil {
 		return nil, err
 	}
-	inPool := sets.New(view.Each(u.Pool, func(n corev1.Node) string { return n.Name })...)
+	inPool := sets.New(lists.Map(u.Pool, func(n corev1.Node) string { return n.Name })...)
 	isReplaced := func(n *corev1.Node) bool { return u.Pool == nil && !inspect.InControlPlane(n) || inPool.Has(n.Name) }
-	lost := copies.Lost(read.Budgets, read.Pods, copies.OnNodes(view.Where(read.Nodes, func(n corev1.Node) bool { return isReplaced(&n) })))
+	lost := copies.Lost(read.Budgets, read.Pods, copies.OnNodes(lists.Filter(read.Nodes, func(n corev1.Node) bool { return isReplaced(&n) })))
 	read.Pods = copies.Without(read.Pods, lost)
 	read.Nodes = slices.Clone(read.Nodes)
 	for i := range read.Nodes {

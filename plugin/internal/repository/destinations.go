@@ -7,7 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/pullpace/pace/plugin/internal/manifest"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/plugin/lists"
 )
 
 // These are Argo CD's names for the cluster that it runs in.
@@ -47,7 +47,7 @@ func (g *rendering) clusters() sets.Set[string] {
 // until the user has accepted to leave out all but one.
 func (g *rendering) clustersLeftOut() sets.Set[string] {
 	all := g.clusters()
-	open := view.Where(sets.List(all), func(name string) bool { return !g.reader.Accepts("", name, manifest.SeveralClusters) })
+	open := lists.Filter(sets.List(all), func(name string) bool { return !g.reader.Accepts("", name, manifest.SeveralClusters) })
 	if len(open) == 1 {
 		all.Delete(open[0])
 	}

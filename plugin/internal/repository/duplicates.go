@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/pullpace/pace/plugin/internal/manifest"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/plugin/lists"
 )
 
 // The input may have a workload twice: as the user has rendered it, and through the chart, the kustomization or the object of Flux or
@@ -54,7 +54,7 @@ func (g *rendering) useFilesOf(ctx context.Context, d deployer) {
 // isRenderedElsewhere reports whether another flag names the manifests of a kustomization or a chart. They have all workloads that
 // could be rendered here, or the chart's name.
 func (g *rendering) isRenderedElsewhere(x *root, made *product) bool {
-	own := view.Where(g.documentsOf(made.text), startsPods)
+	own := lists.Filter(g.documentsOf(made.text), startsPods)
 	var mark *regexp.Regexp
 	if x.form == chartForm {
 		name := regexp.QuoteMeta(g.chartName(x.dir()))
@@ -65,7 +65,7 @@ func (g *rendering) isRenderedElsewhere(x *root, made *product) bool {
 			return false
 		}
 		theirs := objectIndex{}
-		theirs.add(view.Where(g.documents(y.file), startsPods))
+		theirs.add(lists.Filter(g.documents(y.file), startsPods))
 		isMissing := func(u *object) bool { return len(theirs.matches(referenceTo(u, ""))) == 0 }
 		return len(theirs) > 0 && (mark != nil && mark.Match(y.text) || len(own) > 0 && !slices.ContainsFunc(own, isMissing))
 	})

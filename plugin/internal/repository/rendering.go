@@ -14,7 +14,7 @@ import (
 	"github.com/pullpace/pace/internal/redact"
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/plugin/internal/manifest"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/plugin/lists"
 )
 
 // Objects that deploy others may do so without end, as a chart does that renders an Application of itself with a longer name.
@@ -124,7 +124,7 @@ func (r *repository) newRendering() *rendering {
 // render renders roots, and all that their objects deploy.
 func (r *repository) render(ctx context.Context, roots []*root) *rendering {
 	g := r.newRendering()
-	g.named = view.Where(roots, func(x *root) bool { return x.named })
+	g.named = lists.Filter(roots, func(x *root) bool { return x.named })
 	for _, x := range roots {
 		g.includers[x.file] = sets.New[*root]()
 	}
@@ -155,7 +155,7 @@ func (g *rendering) renderRoot(ctx context.Context, x *root) {
 		g.add(out)
 		return
 	case x.form == plainForm:
-		g.addGiven(x.source, view.Where(g.documents(x.file), startsPods))
+		g.addGiven(x.source, lists.Filter(g.documents(x.file), startsPods))
 		g.addFile(at, x.file, "")
 		return
 	case x.form == kustomizationForm:

@@ -7,8 +7,9 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/plugin/internal/manifest"
-	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/plugin/lists"
 )
 
 // A repository seldom says which of its charts and kustomizations run in one cluster. If the input does not deploy one that lies
@@ -16,7 +17,7 @@ import (
 
 // undeployed returns those of some roots that a rendering does not include.
 func (g *rendering) undeployed(roots []*root) []*root {
-	return view.Where(roots, func(x *root) bool { return g.used[x.file] == "" && !g.isIgnored(x) })
+	return lists.Filter(roots, func(x *root) bool { return g.used[x.file] == "" && !g.isIgnored(x) })
 }
 
 // isAccepted reports whether the user has said to leave out a root that nothing deploys.
@@ -39,9 +40,9 @@ func (r *repository) refuse(open, parts []*root) {
 	}
 	maps.DeleteFunc(paths, func(flag string, _ []string) bool { return !isReplaced[flag] })
 	for _, s := range r.sources {
-		if dirs := view.Each(openIn[s], func(x *root) string { return r.show(x.dir()) }); len(dirs) > 0 {
+		if dirs := lists.Map(openIn[s], func(x *root) string { return r.show(x.dir()) }); len(dirs) > 0 {
 			const named = 3
-			outcome := notCounted(manifest.Undeployed, "does not deploy "+view.Few(dirs, named))
+			outcome := notCounted(manifest.Undeployed, "does not deploy "+prose.Few(dirs, named))
 			outcome.Command = r.reader.RepeatWith(paths)
 			r.reader.Enter(s.name, "", outcome)
 		}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -24,7 +25,7 @@ func addKept(b *view.Branches, pods []corev1.Pod) {
 		}
 		return &b.Nodes[index[name]]
 	}
-	kept := view.Where(pods, func(p corev1.Pod) bool { return gate.Kept(&p) })
+	kept := lists.Filter(pods, func(p corev1.Pod) bool { return gate.Kept(&p) })
 	slices.SortFunc(kept, func(a, b corev1.Pod) int { return cmp.Compare(a.Name, b.Name) })
 	for i := range kept {
 		pod := &kept[i]

@@ -24,6 +24,7 @@ import (
 	"github.com/pullpace/pace/plugin/internal/cli"
 	"github.com/pullpace/pace/plugin/internal/holds"
 	"github.com/pullpace/pace/plugin/internal/informer"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/progress"
 	"github.com/pullpace/pace/plugin/view"
 )
@@ -84,12 +85,12 @@ func (r *Reader) Refresh(ctx context.Context) {
 
 // accounts returns the accounts that the pulls of any of these pods count for, first those with most held pods.
 func (r *Reader) accounts(pods ...*corev1.Pod) []view.Account {
-	covering := view.Where(r.budgets, func(b v1alpha1.PullBudget) bool {
+	covering := lists.Filter(r.budgets, func(b v1alpha1.PullBudget) bool {
 		return slices.ContainsFunc(pods, func(pod *corev1.Pod) bool { return ruleset.CoversPod(&b, pod.Namespace, &pod.Spec) })
 	})
 	rows := cluster.RowsAt(covering, r.now)
 	slices.SortStableFunc(rows, func(a, b view.Budget) int { return cmp.Compare(b.Held, a.Held) })
-	return view.Each(rows, func(row view.Budget) view.Account {
+	return lists.Map(rows, func(row view.Budget) view.Account {
 		account := cluster.Account(row)
 		account.Limit = ptr.Deref(row.Limit, 0)
 		account.WindowSeconds = row.WindowSeconds
@@ -116,7 +117,7 @@ func (r *Reader) newTree(pods []*corev1.Pod, isOurs func(view.ScaleUp) bool) vie
 	}
 	t := view.Tree{Object: r.target.String(), Held: r.reasons.Groups(held), ControllerDown: r.controllerDown, Unknown: r.unknown, Started: r.Started, At: r.now}
 	if !r.controllerDown { // otherwise no deadline is kept
-		t.ScaleUps = view.Where(holds.ScaleUpsOf(r.budgets), isOurs)
+		t.ScaleUps = lists.Filter(holds.ScaleUpsOf(r.budgets), isOurs)
 	}
 	return t
 }
@@ -131,7 +132,7 @@ func (r *Reader) ofWorkload(ctx context.Context, template *corev1.PodSpec, pods 
 	t.Terms = r.terms
 	t.AllNodes = r.nodes != nil
 	for _, c := range slices.Concat(template.Containers, template.InitContainers) {
-		t.Images = view.AppendNew(t.Images, c.Image)
+		t.Images = lists.AppendNew(t.Images, c.Image)
 	}
 	for _, pod := range pods {
 		if failing := inspect.Failing(pod); len(failing) > 0 {
@@ -172,7 +173,7 @@ func (r *Reader) addOld(ctx context.Context, t *view.Tree, pods []corev1.Pod, is
 	}
 	slices.SortFunc(t.Old, func(a, b view.TreePod) int { return cmp.Compare(a.Name, b.Name) })
 	t.PulledNodes = holds.PulledNodesOf(r.target, pods)
-	kept := view.Where(pods, func(p corev1.Pod) bool { return gate.Kept(&p) && cluster.OwnerOf(&p) == r.target.String() })
+	kept := lists.Filter(pods, func(p corev1.Pod) bool { return gate.Kept(&p) && cluster.OwnerOf(&p) == r.target.String() })
 	if t.HeldDeletion = holds.DeletionOfOne(ctx, r.c.Client, kept, r.reasons); t.HeldDeletion != nil {
 		addKept(&t.Branches, kept)
 		holds.NoteSuccessors(t.Held, []view.HeldDeletion{*t.HeldDeletion})
@@ -181,8 +182,7 @@ func (r *Reader) addOld(ctx context.Context, t *view.Tree, pods []corev1.Pod, is
 
 // OfRollout returns the tree of a Deployment or an Argo Rollout.
 func (r *Reader) OfRollout(ctx context.Context, world progress.World) view.Tree {
-	template := &world.Deployment.Spec.Template.Spec
-	t := r.ofWorkload(ctx, template, world.NewPods(), int(cluster.Replicas(world.Deployment)))
+	t := r.ofWorkload(ctx, &world.Workload.Template.Spec, world.NewPods(), int(world.Workload.Replicas))
 	r.addOld(ctx, &t, world.Pods, world.IsNew())
 	world.Pause = t.Pause
 	world.HeldDeletion = t.HeldDeletion
@@ -215,9 +215,9 @@ func (r *Reader) OfInPlace(ctx context.Context, object client.Object, pods []*co
 	set, isSet := workload.As[workload.Set](object)
 	counts := workload.CountsOf(object)
 	isNew := func(pod *corev1.Pod) bool { return metav1.IsControlledBy(pod, object) && isSet && set.IsUpdated(pod) }
-	newPods := view.Where(pods, func(pod *corev1.Pod) bool { return isNew(pod) && pod.DeletionTimestamp == nil })
+	newPods := lists.Filter(pods, func(pod *corev1.Pod) bool { return isNew(pod) && pod.DeletionTimestamp == nil })
 	t := r.ofWorkload(ctx, workload.PodsIn(object), newPods, int(counts.Wanted))
-	r.addOld(ctx, &t, view.Each(pods, func(pod *corev1.Pod) corev1.Pod { return *pod }), isNew)
+	r.addOld(ctx, &t, lists.Map(pods, func(pod *corev1.Pod) corev1.Pod { return *pod }), isNew)
 	switch {
 	case counts.Observed && counts.Updated >= counts.Wanted && min(counts.Ready, counts.Available) >= counts.Wanted:
 		t.State = view.Done
@@ -270,7 +270,7 @@ func oneOfEachWorkload(pods []*corev1.Pod) []*corev1.Pod {
 
 // stateOfBranches returns the state of a tree that is not done. It is held if every pod that is not ready waits for Pace.
 func stateOfBranches(b view.Branches) string {
-	unready := view.Where(b.Pods(), func(p view.TreePod) bool { return p.State != view.TreeReady })
+	unready := lists.Filter(b.Pods(), func(p view.TreePod) bool { return p.State != view.TreeReady })
 	if len(unready) > 0 && !slices.ContainsFunc(unready, func(p view.TreePod) bool { return p.State != view.TreeHeld }) {
 		return view.HeldState
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/informer"
-	"github.com/pullpace/pace/plugin/internal/workloads"
+	"github.com/pullpace/pace/plugin/progress"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -23,14 +23,14 @@ func (r *Reader) Open(ctx context.Context) (Source, error) {
 	switch {
 	case r.target.Kind == cluster.NodePool:
 		return r.openPool(ctx)
-	case workloads.DeletesFirst(r.target.Kind):
+	case r.target.Kind.IsSet():
 		return r.openInPlace(ctx)
 	}
 	return r.openRollout(ctx)
 }
 
 func (r *Reader) openRollout(ctx context.Context) (Source, error) {
-	w, err := workloads.Read(ctx, r.c, r.target)
+	w, err := cluster.ReadWorkload(ctx, r.c.Client, r.c.Namespace, r.target)
 	if err != nil {
 		return nil, err
 	}
@@ -43,7 +43,7 @@ func (r *Reader) openRollout(ctx context.Context) (Source, error) {
 			return nil, fmt.Errorf("watching %s: %w", r.target, err)
 		}
 	}
-	watch, err := w.StartWatch(ctx, r.c.Client)
+	watch, err := progress.Start(ctx, r.c.Client, w)
 	if err != nil {
 		return nil, err
 	}
@@ -57,7 +57,7 @@ func (r *Reader) openRollout(ctx context.Context) (Source, error) {
 }
 
 func (r *Reader) openInPlace(ctx context.Context) (Source, error) {
-	workload, err := workloads.GetObject(ctx, r.c.Client, r.c.Namespace, r.target)
+	workload, err := cluster.GetObject(ctx, r.c.Client, r.c.Namespace, r.target)
 	if err != nil {
 		return nil, err
 	}
@@ -66,7 +66,7 @@ func (r *Reader) openInPlace(ctx context.Context) (Source, error) {
 		return nil, err
 	}
 	return func() (view.Tree, error) {
-		workload, err := workloads.GetObject(ctx, r.c.Client, r.c.Namespace, r.target)
+		workload, err := cluster.GetObject(ctx, r.c.Client, r.c.Namespace, r.target)
 		if err != nil {
 			return view.Tree{}, err
 		}

@@ -19,6 +19,7 @@ import (
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/plugin/cluster"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -110,7 +111,7 @@ func (b *builder) PoolPods(next inspect.NodeTemplate, all []*corev1.Pod) []*core
 	toCome := corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "next", Labels: next.Labels}, Spec: corev1.NodeSpec{Taints: next.Taints}}
 	future := estimate.FleetOf([]corev1.Node{toCome}, nil)
 	fits := map[types.UID]bool{}
-	return view.Where(all, func(pod *corev1.Pod) bool {
+	return lists.Filter(all, func(pod *corev1.Pod) bool {
 		if !isActive(pod) {
 			return false
 		}
@@ -168,7 +169,7 @@ func warmNodes(places []estimate.Place, pods []*corev1.Pod) sets.Set[string] {
 // sort returns the pods of each node, and the pods without a node. warmFor returns the nodes that have the images of a pod.
 func (b *builder) sort(pods Pods, warmFor func(*corev1.Pod) sets.Set[string]) (byNode map[string][]view.TreePod, pending []view.TreePod) {
 	byNode = map[string][]view.TreePod{}
-	active := view.Where(pods.Items, isActive)
+	active := lists.Filter(pods.Items, isActive)
 	slices.SortFunc(active, func(a, b *corev1.Pod) int {
 		return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
 	})

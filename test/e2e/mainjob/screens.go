@@ -19,6 +19,7 @@ import (
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/test/e2e/frames"
 	"github.com/pullpace/pace/test/e2e/stage"
@@ -51,7 +52,7 @@ func oneScreen(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 		var status view.Status
 		err := json.Unmarshal([]byte(s.Kubectl(ctx, "pace", "status", "-o", "json").Stdout), &status)
 		explainedAt = time.Now()
-		explained := view.Where(status.Held, func(g view.HeldGroup) bool {
+		explained := lists.Filter(status.Held, func(g view.HeldGroup) bool {
 			return strings.HasPrefix(g.Namespace, s.Name) && g.Reason == string(core.WaitingForBudget) && !g.Expected.IsZero()
 		})
 		pods := view.Status{Held: explained}.HeldPods()
