@@ -19,15 +19,15 @@ help: ## list the targets
 
 .PHONY: build
 build: ## the binaries, into bin/
-	$(GO) build -o bin/ ./cmd/...
+	$(GO) build -o bin/ ./cmd/kubectl-pace ./cmd/pacer
 
 .PHONY: image
 image: ## the controller's image for every platform, into dist/
-	$(GO) run ./release/cmd/release -image $(if $(VERSION),-version $(VERSION))
+	$(GO) run ./cmd/release -image $(if $(VERSION),-version $(VERSION))
 
 .PHONY: dist
 dist: ## all that is published, into dist/: image, plugin, manifests, chart, what they are made of; KEY=key.pem signs
-	$(GO) run ./release/cmd/release $(if $(VERSION),-version $(VERSION)) $(if $(KEY),-key $(KEY))
+	$(GO) run ./cmd/release $(if $(VERSION),-version $(VERSION)) $(if $(KEY),-key $(KEY))
 
 # Tests pass -vet=off, because make lint does that work. With the other settings of go test, vet would analyze all dependencies again.
 .PHONY: check
@@ -84,7 +84,7 @@ oldest: ## the main job on the oldest Kubernetes that Pace is tested on, with He
 
 .PHONY: bench
 bench: ## benchmarks of the decision code and the simulator, then what Pace costs real clusters, one of 5,000 nodes, and what it gains there
-	$(GO) test -run '^$$' -bench . -benchmem ./pacer/... ./simulate/... ./plugin/internal/audit
+	$(GO) test -run '^$$' -bench . -benchmem ./pacer/... ./simulate/... ./plugin/doctor/audit
 	$(GO) run ./test/bench/simulator
 	$(GO) run ./test/bench
 	$(GO) run ./test/bench/rollouts
@@ -125,14 +125,14 @@ figures: ## measure the simulated tables of docs/benchmarks.md again, and write 
 
 .PHONY: vuln
 vuln: ## known vulnerabilities in the binaries; VULNDB=file://... for a copy of the database
-	$(GO) run golang.org/x/vuln/cmd/govulncheck@v1.9.0 $(if $(VULNDB),-db $(VULNDB)) ./cmd/...
+	$(GO) run golang.org/x/vuln/cmd/govulncheck@v1.9.0 $(if $(VULNDB),-db $(VULNDB)) ./cmd/kubectl-pace ./cmd/pacer
 
 .PHONY: site
 site: ## the documentation as web pages, into dist/site
-	$(GO) run ./release/cmd/release -site dist/site
+	$(GO) run ./cmd/release -site dist/site
 
 .PHONY: generate
 generate: ## CRDs, deep copies and reference pages
 	$(GO) generate ./...
-	$(GO) test ./release -run '^TestSubchartsAreUpToDate$$' -update
+	$(GO) test ./cmd/release/artifacts -run '^TestSubchartsAreUpToDate$$' -update
 	$(GO) test ./docs/reference ./plugin/reference -update

@@ -10,7 +10,7 @@ import (
 	"k8s.io/apiserver/pkg/cel/environment"
 	"sigs.k8s.io/yaml"
 
-	"github.com/pullpace/pace/internal/refusal"
+	"github.com/pullpace/pace/pacer/kube/refusal"
 )
 
 // oldest is the oldest version of Kubernetes in which the expressions must compile.

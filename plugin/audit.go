@@ -6,9 +6,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/pullpace/pace/plugin/cli"
 	"github.com/pullpace/pace/plugin/cluster"
-	"github.com/pullpace/pace/plugin/internal/audit"
-	"github.com/pullpace/pace/plugin/internal/cli"
+	"github.com/pullpace/pace/plugin/doctor/audit"
 	"github.com/pullpace/pace/plugin/view"
 )
 

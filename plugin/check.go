@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/plugin/internal/cli"
+	"github.com/pullpace/pace/plugin/cli"
 	"github.com/pullpace/pace/plugin/view"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/pullpace/pace/plugin/internal/cli"
+	"github.com/pullpace/pace/plugin/cli"
 )
 
 // kubectl completes `kubectl pace` with a program on the PATH that is named CompletionFile.

@@ -20,9 +20,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 	"sigs.k8s.io/yaml"
 
+	"github.com/pullpace/pace/plugin/cli"
 	"github.com/pullpace/pace/plugin/doctor"
-	"github.com/pullpace/pace/plugin/internal/cli"
-	"github.com/pullpace/pace/plugin/internal/pricing"
+	"github.com/pullpace/pace/plugin/pricing"
 	"github.com/pullpace/pace/plugin/view"
 )
 

@@ -8,11 +8,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/pullpace/pace/internal/shell"
+	"github.com/pullpace/pace/pacer/text/shell"
+	"github.com/pullpace/pace/plugin/cli"
 	"github.com/pullpace/pace/plugin/cluster"
-	"github.com/pullpace/pace/plugin/internal/cli"
-	"github.com/pullpace/pace/plugin/internal/installation"
-	"github.com/pullpace/pace/plugin/internal/pricing"
+	"github.com/pullpace/pace/plugin/pricing"
+	"github.com/pullpace/pace/plugin/setup/installation"
 	"github.com/pullpace/pace/plugin/view"
 )
 

@@ -16,19 +16,19 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/pullpace/pace/internal/kube/estimate"
-	"github.com/pullpace/pace/internal/kube/workload"
-	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/quota"
-	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/pacer/kube/estimate"
+	"github.com/pullpace/pace/pacer/kube/gate"
+	"github.com/pullpace/pace/pacer/kube/workload"
+	"github.com/pullpace/pace/pacer/text/shell"
 	"github.com/pullpace/pace/pacer/wording"
+	"github.com/pullpace/pace/plugin/cli"
 	"github.com/pullpace/pace/plugin/cluster"
-	"github.com/pullpace/pace/plugin/internal/cli"
-	"github.com/pullpace/pace/plugin/internal/inventory"
-	"github.com/pullpace/pace/plugin/internal/pricing"
+	"github.com/pullpace/pace/plugin/drain"
+	"github.com/pullpace/pace/plugin/inventory"
 	"github.com/pullpace/pace/plugin/lists"
-	"github.com/pullpace/pace/plugin/upgrade"
+	"github.com/pullpace/pace/plugin/pricing"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -39,7 +39,7 @@ type poolUpgrade struct {
 	cluster *cluster.Cluster
 	pool    cluster.Pool
 	until   time.Time // nodes that were created until then are replaced
-	// prePullsUnserved is [upgrade.Cluster.PrePullsUnserved].
+	// prePullsUnserved is [drain.Cluster.PrePullsUnserved].
 	prePullsUnserved bool
 
 	drains   sync.WaitGroup
@@ -149,7 +149,7 @@ func (u *poolUpgrade) step(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	steps := upgrade.Next(now)
+	steps := drain.Next(now)
 	for i := range steps { // all of them before the first pod moves
 		if !steps[i].Cordon {
 			continue
@@ -181,9 +181,9 @@ func (u *poolUpgrade) stillDraining() map[string]bool {
 }
 
 // read reads the cluster, and marks nodes of the pool that have no mark yet.
-func (u *poolUpgrade) read(ctx context.Context) (upgrade.Cluster, error) {
+func (u *poolUpgrade) read(ctx context.Context) (drain.Cluster, error) {
 	c := u.cluster.Client
-	now := upgrade.Cluster{Now: u.s.Env.Now(), Draining: u.stillDraining(), Pool: u.pool.Has, AskController: true, PrePullsUnserved: u.prePullsUnserved}
+	now := drain.Cluster{Now: u.s.Env.Now(), Draining: u.stillDraining(), Pool: u.pool.Has, AskController: true, PrePullsUnserved: u.prePullsUnserved}
 	var noNodes, noPods, noBudgets, noPrePulls error
 	now.Nodes, noNodes = cluster.List[corev1.Node](ctx, c, "nodes", &corev1.NodeList{}, nil)
 	now.Pods, noPods = cluster.List[corev1.Pod](ctx, c, "pods", &corev1.PodList{}, nil)
@@ -232,7 +232,7 @@ func (u *poolUpgrade) change(ctx context.Context, n *corev1.Node, edit func(*cor
 }
 
 // affordable asks for the price of the nodes that are left. It returns how many of them the limits pay for now.
-func (u *poolUpgrade) affordable(ctx context.Context, now *upgrade.Cluster) (nodes int, wait string) {
+func (u *poolUpgrade) affordable(ctx context.Context, now *drain.Cluster) (nodes int, wait string) {
 	pool, busy := u.pool, map[string]bool{}
 	for i := range now.Pods {
 		busy[now.Pods[i].Spec.NodeName] = busy[now.Pods[i].Spec.NodeName] || workload.Moves(&now.Pods[i])
@@ -260,7 +260,7 @@ func (u *poolUpgrade) affordable(ctx context.Context, now *upgrade.Cluster) (nod
 }
 
 // carryOut does what a step says.
-func (u *poolUpgrade) carryOut(ctx context.Context, step *upgrade.Step) error {
+func (u *poolUpgrade) carryOut(ctx context.Context, step *drain.Step) error {
 	for _, p := range step.Drop {
 		if err := u.cluster.Client.Delete(ctx, p); client.IgnoreNotFound(err) != nil {
 			return fmt.Errorf("deleting a PrePull: %w", err)
@@ -285,14 +285,14 @@ func (u *poolUpgrade) carryOut(ctx context.Context, step *upgrade.Step) error {
 }
 
 // show tells what has changed on the old nodes since the last step.
-func (u *poolUpgrade) show(steps []upgrade.Step) error {
+func (u *poolUpgrade) show(steps []drain.Step) error {
 	for i := range steps {
 		if err := u.refused[steps[i].Name]; err != nil && steps[i].State != view.NodeEmpty {
 			steps[i].State, steps[i].Why = view.NodeWaiting, err.Error()
 		}
 	}
 	last := u.shown.Nodes
-	u.shown.At, u.shown.Nodes = u.s.Env.Now(), lists.Map(steps, func(s upgrade.Step) view.OldNode { return s.OldNode })
+	u.shown.At, u.shown.Nodes = u.s.Env.Now(), lists.Map(steps, func(s drain.Step) view.OldNode { return s.OldNode })
 	for _, n := range last {
 		if !slices.ContainsFunc(u.shown.Nodes, func(o view.OldNode) bool { return o.Name == n.Name }) {
 			n.State, n.Why, n.NoRoom = view.NodeGone, "", false
@@ -329,7 +329,7 @@ func (u *poolUpgrade) giveUp(ctx context.Context) error {
 	}
 	for i := range u.pool.Nodes {
 		n := &u.pool.Nodes[i]
-		if err := errors.Join(u.carryOut(ctx, &upgrade.Step{Drop: upgrade.PrePullsFor(n, all)}), u.change(ctx, n, gate.KeepNode)); err != nil {
+		if err := errors.Join(u.carryOut(ctx, &drain.Step{Drop: drain.PrePullsFor(n, all)}), u.change(ctx, n, gate.KeepNode)); err != nil {
 			return err
 		}
 	}

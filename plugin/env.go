@@ -20,11 +20,11 @@ import (
 	"golang.org/x/term"
 	"sigs.k8s.io/kustomize/kyaml/filesys"
 
-	"github.com/pullpace/pace/internal/input"
-	"github.com/pullpace/pace/internal/registries"
+	"github.com/pullpace/pace/pacer/core/registries"
+	"github.com/pullpace/pace/pacer/text/input"
+	"github.com/pullpace/pace/plugin/cli"
 	"github.com/pullpace/pace/plugin/cluster"
-	"github.com/pullpace/pace/plugin/internal/cli"
-	"github.com/pullpace/pace/plugin/internal/manifest"
+	"github.com/pullpace/pace/plugin/manifest"
 )
 
 // Env is the process that the plugin runs in: its arguments, streams, clock, files and connections. [System] returns the real one,

@@ -20,7 +20,7 @@ import (
 	"github.com/pullpace/pace/manifests"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/plugin/cluster"
-	"github.com/pullpace/pace/plugin/internal/installation"
+	"github.com/pullpace/pace/plugin/setup/installation"
 	"github.com/pullpace/pace/plugin/view"
 )
 

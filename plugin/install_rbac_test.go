@@ -7,7 +7,7 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
-	"github.com/pullpace/pace/plugin/internal/installation"
+	"github.com/pullpace/pace/plugin/setup/installation"
 	"github.com/pullpace/pace/plugin/view"
 )
 

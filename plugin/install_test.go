@@ -21,7 +21,7 @@ import (
 	"github.com/pullpace/pace/manifests"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/plugin/cluster"
-	"github.com/pullpace/pace/plugin/internal/installation"
+	"github.com/pullpace/pace/plugin/setup/installation"
 )
 
 // readyDeployments makes applied objects work at once: CRDs are served and replicas are available.

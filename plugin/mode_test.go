@@ -19,9 +19,9 @@ import (
 
 	"github.com/pullpace/pace/manifests"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/plugin/internal/installation"
+	"github.com/pullpace/pace/pacer/kube/gate"
 	"github.com/pullpace/pace/plugin/setup"
+	"github.com/pullpace/pace/plugin/setup/installation"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/test/shop"
 )

@@ -6,11 +6,11 @@ import (
 	"github.com/spf13/cobra"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/kube/workload"
+	"github.com/pullpace/pace/plugin/cli"
+	"github.com/pullpace/pace/plugin/cli/order"
 	"github.com/pullpace/pace/plugin/cluster"
-	"github.com/pullpace/pace/plugin/internal/cli"
-	"github.com/pullpace/pace/plugin/internal/order"
 )
 
 func newPause(s *cli.Session) *cobra.Command {

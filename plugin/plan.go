@@ -8,12 +8,12 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/pullpace/pace/plugin/internal/bounds"
-	"github.com/pullpace/pace/plugin/internal/cli"
-	"github.com/pullpace/pace/plugin/internal/importer"
-	"github.com/pullpace/pace/plugin/internal/margin"
-	"github.com/pullpace/pace/plugin/internal/simulation"
+	"github.com/pullpace/pace/plugin/cli"
 	"github.com/pullpace/pace/plugin/lists"
+	"github.com/pullpace/pace/plugin/plan/bounds"
+	"github.com/pullpace/pace/plugin/plan/importer"
+	"github.com/pullpace/pace/plugin/plan/margin"
+	"github.com/pullpace/pace/plugin/plan/simulation"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate"
 	"github.com/pullpace/pace/simulate/report"

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pullpace/pace/plugin/internal/cli"
+	"github.com/pullpace/pace/plugin/cli"
 	"github.com/pullpace/pace/simulate"
 	"github.com/pullpace/pace/simulate/report"
 	"github.com/pullpace/pace/simulate/scenario"

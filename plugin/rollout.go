@@ -17,13 +17,13 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/pullpace/pace/internal/kube/ruleset"
-	"github.com/pullpace/pace/internal/kube/workload"
-	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/manifests"
+	"github.com/pullpace/pace/pacer/kube/ruleset"
+	"github.com/pullpace/pace/pacer/kube/workload"
+	"github.com/pullpace/pace/pacer/text/shell"
+	"github.com/pullpace/pace/plugin/cli"
 	"github.com/pullpace/pace/plugin/cluster"
-	"github.com/pullpace/pace/plugin/internal/cli"
-	"github.com/pullpace/pace/plugin/internal/pricing"
+	"github.com/pullpace/pace/plugin/pricing"
 	"github.com/pullpace/pace/plugin/setup"
 	"github.com/pullpace/pace/plugin/view"
 )

@@ -8,13 +8,13 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/pullpace/pace/internal/kube/workload"
-	"github.com/pullpace/pace/internal/shell"
+	"github.com/pullpace/pace/pacer/kube/workload"
+	"github.com/pullpace/pace/pacer/text/shell"
+	"github.com/pullpace/pace/plugin/cli"
 	"github.com/pullpace/pace/plugin/cluster"
-	"github.com/pullpace/pace/plugin/internal/cli"
-	"github.com/pullpace/pace/plugin/internal/informer"
-	"github.com/pullpace/pace/plugin/internal/tree"
+	"github.com/pullpace/pace/plugin/cluster/informer"
 	"github.com/pullpace/pace/plugin/lists"
+	"github.com/pullpace/pace/plugin/status/tree"
 	"github.com/pullpace/pace/plugin/view"
 )
 

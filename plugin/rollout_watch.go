@@ -13,11 +13,11 @@ import (
 	"golang.org/x/term"
 
 	"github.com/pullpace/pace/pacer/text/prose"
+	"github.com/pullpace/pace/plugin/cli"
+	"github.com/pullpace/pace/plugin/cli/order"
 	"github.com/pullpace/pace/plugin/cluster"
-	"github.com/pullpace/pace/plugin/internal/cli"
-	"github.com/pullpace/pace/plugin/internal/explain"
-	"github.com/pullpace/pace/plugin/internal/order"
-	"github.com/pullpace/pace/plugin/progress"
+	"github.com/pullpace/pace/plugin/cluster/progress"
+	"github.com/pullpace/pace/plugin/status/explain"
 	"github.com/pullpace/pace/plugin/view"
 )
 

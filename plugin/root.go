@@ -2,10 +2,10 @@
 //
 // Each command has a file of its name, such as check_mirror.go for `check mirror`, with its flags and its run. It checks its
 // arguments, reads the cluster, fills a model of plugin/view and prints that. As in kubectl, a struct named Options holds
-// the flags of a command and what the command read for them. What commands share is in the packages under plugin/internal.
+// the flags of a command and what the command read for them. What commands share is in the packages below this one.
 // [New] builds the commands for an [Env]; nothing is global.
 //
-// The plugin decides nothing about budgets. Prices come from the controller or from internal/kube. Only the
+// The plugin decides nothing about budgets. Prices come from the controller or from pacer/kube. Only the
 // controller holds and releases; the plugin asks it to with annotations.
 package plugin
 
@@ -19,7 +19,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/pullpace/pace/pacer/text/prose"
-	"github.com/pullpace/pace/plugin/internal/cli"
+	"github.com/pullpace/pace/plugin/cli"
 )
 
 // The exit codes of every command.

@@ -5,8 +5,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/pullpace/pace/plugin/internal/cli"
-	"github.com/pullpace/pace/plugin/internal/importer"
+	"github.com/pullpace/pace/plugin/cli"
+	"github.com/pullpace/pace/plugin/plan/importer"
 )
 
 func newImport(s *cli.Session) *cobra.Command {

@@ -10,12 +10,12 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/pullpace/pace/internal/redact"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
-	"github.com/pullpace/pace/plugin/internal/cli"
-	"github.com/pullpace/pace/plugin/internal/simulation"
+	"github.com/pullpace/pace/pacer/text/redact"
+	"github.com/pullpace/pace/plugin/cli"
 	"github.com/pullpace/pace/plugin/lists"
+	"github.com/pullpace/pace/plugin/plan/simulation"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate"
 	"github.com/pullpace/pace/simulate/identify"

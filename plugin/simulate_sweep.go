@@ -7,8 +7,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/pullpace/pace/plugin/internal/cli"
-	"github.com/pullpace/pace/plugin/internal/simulation"
+	"github.com/pullpace/pace/plugin/cli"
+	"github.com/pullpace/pace/plugin/plan/simulation"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate/memory"
 	"github.com/pullpace/pace/simulate/report"

@@ -3,9 +3,9 @@ package plugin
 import (
 	"context"
 
+	"github.com/pullpace/pace/plugin/cli"
 	"github.com/pullpace/pace/plugin/cluster"
-	"github.com/pullpace/pace/plugin/internal/cli"
-	"github.com/pullpace/pace/plugin/internal/tree"
+	"github.com/pullpace/pace/plugin/status/tree"
 	"github.com/pullpace/pace/plugin/view"
 )
 

@@ -17,7 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
-	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/pacer/kube/inspect"
 	"github.com/pullpace/pace/plugin/view"
 )
 

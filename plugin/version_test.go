@@ -14,7 +14,7 @@ import (
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/plugin/cluster"
-	"github.com/pullpace/pace/plugin/internal/installation"
+	"github.com/pullpace/pace/plugin/setup/installation"
 )
 
 // skewedCluster has a controller v0.5.0, and the plugin is v0.3.0.

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pullpace/pace/internal/kube/estimate"
+	"github.com/pullpace/pace/pacer/kube/estimate"
 	"github.com/pullpace/pace/plugin/view"
 )
 

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/pullpace/pace/internal/declare"
-	"github.com/pullpace/pace/internal/registries"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/core/registries"
+	"github.com/pullpace/pace/simulate/declare"
 	"github.com/pullpace/pace/simulate/internal/edit"
 	"github.com/pullpace/pace/simulate/report"
 	"github.com/pullpace/pace/simulate/scenario"

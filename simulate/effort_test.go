@@ -4,7 +4,7 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/pullpace/pace/internal/effort"
+	"github.com/pullpace/pace/simulate/effort"
 	"github.com/pullpace/pace/simulate/report"
 )
 

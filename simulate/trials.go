@@ -5,7 +5,7 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/pullpace/pace/internal/effort"
+	"github.com/pullpace/pace/simulate/effort"
 	"github.com/pullpace/pace/simulate/report"
 	"github.com/pullpace/pace/simulate/scenario"
 )

@@ -9,9 +9,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/pullpace/pace/internal/effort"
-	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/text/shell"
+	"github.com/pullpace/pace/simulate/effort"
 	"github.com/pullpace/pace/simulate/internal/edit"
 	"github.com/pullpace/pace/simulate/report"
 	"github.com/pullpace/pace/simulate/scenario"

@@ -8,7 +8,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/pullpace/pace/pacer/program"
+	"github.com/pullpace/pace/pacer"
 	"github.com/pullpace/pace/plugin"
 )
 
@@ -19,8 +19,8 @@ var (
 )
 
 func main() {
-	if filepath.Base(os.Args[0]) == program.Name {
-		os.Exit(program.Main(stamp))
+	if filepath.Base(os.Args[0]) == pacer.Name {
+		os.Exit(pacer.Main(stamp))
 	}
 	ctx, stop := plugin.Interruptible(context.Background())
 	code := plugin.Main(ctx, environment())

@@ -4,10 +4,10 @@ package main
 import (
 	"os"
 
-	"github.com/pullpace/pace/pacer/program"
+	"github.com/pullpace/pace/pacer"
 )
 
 // stamp is the version of a release. The linker sets it.
 var stamp string
 
-func main() { os.Exit(program.Main(stamp)) }
+func main() { os.Exit(pacer.Main(stamp)) }

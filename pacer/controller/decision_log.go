@@ -8,12 +8,12 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
-	"github.com/pullpace/pace/internal/kube/inspect"
-	"github.com/pullpace/pace/internal/kube/tracking"
-	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/pacer/kube/inspect"
+	"github.com/pullpace/pace/pacer/kube/tracking"
+	"github.com/pullpace/pace/pacer/kube/workload"
 )
 
 // decisionVerbosity is the log level from which turns say what they released and held.

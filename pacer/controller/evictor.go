@@ -14,10 +14,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/recorder"
 
-	"github.com/pullpace/pace/internal/kube/tracking"
+	"github.com/pullpace/pace/pacer/controller/metrics"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
-	"github.com/pullpace/pace/pacer/metrics"
+	"github.com/pullpace/pace/pacer/kube/tracking"
 )
 
 // evictionTimeout bounds one eviction. If the status of a PodDisruptionBudget is out of date, the API server answers 429 with

@@ -15,12 +15,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
-	"github.com/pullpace/pace/internal/kube/ruleset"
-	"github.com/pullpace/pace/internal/pullfirst"
-	"github.com/pullpace/pace/internal/refusal"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/engine"
-	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/pacer/kube/gate"
+	"github.com/pullpace/pace/pacer/kube/refusal"
+	"github.com/pullpace/pace/pacer/kube/ruleset"
+	"github.com/pullpace/pace/pacer/pullfirst"
 	"github.com/pullpace/pace/test/shop"
 )
 

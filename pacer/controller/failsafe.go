@@ -9,12 +9,12 @@ import (
 	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/controller/metrics"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/failsafe"
-	"github.com/pullpace/pace/pacer/heartbeat"
-	"github.com/pullpace/pace/pacer/metrics"
+	"github.com/pullpace/pace/pacer/kube/heartbeat"
+	"github.com/pullpace/pace/pacer/kube/inspect"
 )
 
 // watchdog watches on every replica whether turns complete. While they do not, admission holds nothing new, because

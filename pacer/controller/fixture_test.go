@@ -21,16 +21,16 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
-	"github.com/pullpace/pace/internal/kube/tracking"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/argo"
+	"github.com/pullpace/pace/pacer/controller/argo"
+	"github.com/pullpace/pace/pacer/controller/metrics"
+	"github.com/pullpace/pace/pacer/controller/readings"
+	"github.com/pullpace/pace/pacer/controller/tape"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/quota"
-	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/metrics"
-	"github.com/pullpace/pace/pacer/readings"
+	"github.com/pullpace/pace/pacer/kube/gate"
+	"github.com/pullpace/pace/pacer/kube/tracking"
 	"github.com/pullpace/pace/pacer/registry"
-	"github.com/pullpace/pace/pacer/tape"
 	"github.com/pullpace/pace/test/shop"
 )
 

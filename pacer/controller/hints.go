@@ -11,8 +11,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
-	"github.com/pullpace/pace/internal/kube/inspect"
-	"github.com/pullpace/pace/internal/kube/tracking"
+	"github.com/pullpace/pace/pacer/kube/inspect"
+	"github.com/pullpace/pace/pacer/kube/tracking"
 )
 
 // Pace reads the Events of few pods, and directly: a cache of all Events in a cluster costs more than that.

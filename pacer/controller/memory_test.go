@@ -19,7 +19,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/webhook"
+	"github.com/pullpace/pace/pacer/controller/webhook"
 )
 
 // A replica may take 350 MB for 5,000 nodes and 55,000 pods. The program needs 50 MB of that, and garbage and the Go runtime

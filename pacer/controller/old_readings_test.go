@@ -10,9 +10,9 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/pullpace/pace/pacer/controller/status"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/quota"
-	"github.com/pullpace/pace/pacer/status"
 	"github.com/pullpace/pace/pacer/wording"
 	"github.com/pullpace/pace/test/shop"
 )

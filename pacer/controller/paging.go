@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	toolscache "k8s.io/client-go/tools/cache"
 
-	"github.com/pullpace/pace/internal/kube/tracking"
+	"github.com/pullpace/pace/pacer/kube/tracking"
 )
 
 // pageSize is how many objects are in memory untrimmed, while they are listed.

@@ -13,8 +13,8 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 	toolscache "k8s.io/client-go/tools/cache"
 
-	"github.com/pullpace/pace/internal/kube/tracking"
-	"github.com/pullpace/pace/internal/packed"
+	"github.com/pullpace/pace/pacer/kube/packed"
+	"github.com/pullpace/pace/pacer/kube/tracking"
 	"github.com/pullpace/pace/test/shop"
 )
 

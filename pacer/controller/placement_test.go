@@ -16,7 +16,7 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/quota"
-	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/pacer/kube/gate"
 	"github.com/pullpace/pace/test/shop"
 )
 

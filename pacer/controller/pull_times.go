@@ -16,12 +16,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/cluster"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
-	"github.com/pullpace/pace/internal/kube/inspect"
-	"github.com/pullpace/pace/internal/kube/tracking"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/controller/metrics"
 	"github.com/pullpace/pace/pacer/core/engine"
+	"github.com/pullpace/pace/pacer/kube/inspect"
 	"github.com/pullpace/pace/pacer/kube/pulled"
-	"github.com/pullpace/pace/pacer/metrics"
+	"github.com/pullpace/pace/pacer/kube/tracking"
 )
 
 // eventSource reads the Events of all namespaces.

@@ -9,8 +9,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
-	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/failsafe"
+	"github.com/pullpace/pace/pacer/kube/inspect"
 )
 
 // removalPath is where the API server asks before it deletes the controller's pods or ServiceAccount together with their namespace.

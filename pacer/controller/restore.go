@@ -16,15 +16,15 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/recorder"
 
-	"github.com/pullpace/pace/internal/kube/ruleset"
-	"github.com/pullpace/pace/internal/kube/tracking"
-	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/controller/webhook"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
-	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/heartbeat"
-	"github.com/pullpace/pace/pacer/webhook"
+	"github.com/pullpace/pace/pacer/kube/gate"
+	"github.com/pullpace/pace/pacer/kube/heartbeat"
+	"github.com/pullpace/pace/pacer/kube/ruleset"
+	"github.com/pullpace/pace/pacer/kube/tracking"
+	"github.com/pullpace/pace/pacer/kube/workload"
 	"github.com/pullpace/pace/pacer/wording"
 )
 

@@ -19,12 +19,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
-	"github.com/pullpace/pace/internal/kube/ruleset"
-	"github.com/pullpace/pace/internal/kube/tracking"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/engine"
-	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/intake"
+	"github.com/pullpace/pace/pacer/core/intake"
+	"github.com/pullpace/pace/pacer/kube/gate"
+	"github.com/pullpace/pace/pacer/kube/ruleset"
+	"github.com/pullpace/pace/pacer/kube/tracking"
 	"github.com/pullpace/pace/test/shop"
 )
 

@@ -5,8 +5,8 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/pullpace/pace/internal/refusal"
-	"github.com/pullpace/pace/pacer/webhook"
+	"github.com/pullpace/pace/pacer/controller/webhook"
+	"github.com/pullpace/pace/pacer/kube/refusal"
 )
 
 // retryingClient repeats a rejected patch once, in a way that makes Pace's webhook revert what other admission

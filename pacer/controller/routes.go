@@ -9,11 +9,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
-	"github.com/pullpace/pace/internal/kube/workload"
-	"github.com/pullpace/pace/pacer/argo"
-	"github.com/pullpace/pace/pacer/prepull"
-	"github.com/pullpace/pace/pacer/status"
-	"github.com/pullpace/pace/pacer/webhook"
+	"github.com/pullpace/pace/pacer/controller/argo"
+	"github.com/pullpace/pace/pacer/controller/prepull"
+	"github.com/pullpace/pace/pacer/controller/status"
+	"github.com/pullpace/pace/pacer/controller/webhook"
+	"github.com/pullpace/pace/pacer/kube/workload"
 )
 
 // routes are the handlers of the webhook's port. Every pod can reach that port, and the API servers of managed clusters send no client

@@ -25,12 +25,12 @@ import (
 	ctrlmetrics "sigs.k8s.io/controller-runtime/pkg/metrics"
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
-	"github.com/pullpace/pace/internal/kube/tracking"
-	"github.com/pullpace/pace/internal/packed"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/internal/access"
-	"github.com/pullpace/pace/pacer/readings"
-	"github.com/pullpace/pace/pacer/webhook"
+	"github.com/pullpace/pace/pacer/controller/access"
+	"github.com/pullpace/pace/pacer/controller/readings"
+	"github.com/pullpace/pace/pacer/controller/webhook"
+	"github.com/pullpace/pace/pacer/kube/packed"
+	"github.com/pullpace/pace/pacer/kube/tracking"
 )
 
 // Scheme returns every kind that the controller reads or writes.

@@ -24,10 +24,10 @@ import (
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 
-	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/status"
-	"github.com/pullpace/pace/pacer/webhook"
+	"github.com/pullpace/pace/pacer/controller/status"
+	"github.com/pullpace/pace/pacer/controller/webhook"
+	"github.com/pullpace/pace/pacer/kube/workload"
 )
 
 func TestTheAPIServerIsAskedDirectly(t *testing.T) {

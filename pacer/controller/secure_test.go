@@ -18,7 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
-	"github.com/pullpace/pace/pacer/status"
+	"github.com/pullpace/pace/pacer/controller/status"
 )
 
 // reviews is an API server whose tokens are the names of their users. Only prometheus may get /metrics.

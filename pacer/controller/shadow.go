@@ -5,14 +5,14 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pullpace/pace/internal/kube/tracking"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/controller/status"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/core/quota"
-	"github.com/pullpace/pace/pacer/shadow"
-	"github.com/pullpace/pace/pacer/status"
+	"github.com/pullpace/pace/pacer/core/shadow"
+	"github.com/pullpace/pace/pacer/kube/tracking"
 )
 
 // decideShadow lets the shadow decide too. It returns the decision d with the probes that the shadow needs sooner.

@@ -10,7 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/pullpace/pace/internal/kube/tracking"
+	"github.com/pullpace/pace/pacer/kube/tracking"
 )
 
 // standby remembers each ReplicaSet as it was when most of its pods served, while this replica does not lead. A drain

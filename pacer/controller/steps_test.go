@@ -19,11 +19,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
-	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/argo"
+	"github.com/pullpace/pace/pacer/controller/argo"
 	"github.com/pullpace/pace/pacer/core"
-	"github.com/pullpace/pace/pacer/intake"
+	"github.com/pullpace/pace/pacer/core/intake"
+	"github.com/pullpace/pace/pacer/kube/workload"
 	"github.com/pullpace/pace/test/shop"
 )
 

@@ -24,17 +24,17 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
-	"github.com/pullpace/pace/internal/kube/tracking"
-	"github.com/pullpace/pace/internal/refusal"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/controller/metrics"
+	"github.com/pullpace/pace/pacer/controller/readings"
+	"github.com/pullpace/pace/pacer/controller/status"
+	"github.com/pullpace/pace/pacer/controller/tape"
 	"github.com/pullpace/pace/pacer/core/engine"
+	"github.com/pullpace/pace/pacer/core/intake"
 	"github.com/pullpace/pace/pacer/core/quota"
-	"github.com/pullpace/pace/pacer/heartbeat"
-	"github.com/pullpace/pace/pacer/intake"
-	"github.com/pullpace/pace/pacer/metrics"
-	"github.com/pullpace/pace/pacer/readings"
-	"github.com/pullpace/pace/pacer/status"
-	"github.com/pullpace/pace/pacer/tape"
+	"github.com/pullpace/pace/pacer/kube/heartbeat"
+	"github.com/pullpace/pace/pacer/kube/refusal"
+	"github.com/pullpace/pace/pacer/kube/tracking"
 )
 
 // turn takes one turn after the other: it observes the cluster and the registries, lets the engine decide,

@@ -18,10 +18,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/controller/metrics"
+	"github.com/pullpace/pace/pacer/controller/readings"
+	"github.com/pullpace/pace/pacer/controller/tape"
 	"github.com/pullpace/pace/pacer/core/engine"
-	"github.com/pullpace/pace/pacer/metrics"
-	"github.com/pullpace/pace/pacer/readings"
-	"github.com/pullpace/pace/pacer/tape"
 	"github.com/pullpace/pace/test/shop"
 )
 

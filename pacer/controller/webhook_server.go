@@ -15,7 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 	ctrlwebhook "sigs.k8s.io/controller-runtime/pkg/webhook"
 
-	"github.com/pullpace/pace/pacer/webhook"
+	"github.com/pullpace/pace/pacer/controller/webhook"
 )
 
 const (

@@ -6,7 +6,7 @@
 // I/O, reads a clock, starts a goroutine or logs: the current time is always an argument. The controller, the simulator
 // and a dry run share this code, so each rule exists once.
 //
-// What it does not do: it knows no Kubernetes type and no HTTP. internal/kube and pacer/registry translate.
+// What it does not do: it knows no Kubernetes type and no HTTP. pacer/kube and pacer/registry translate.
 //
 // [quota]: https://pkg.go.dev/github.com/pullpace/pace/pacer/core/quota
 // [plan]: https://pkg.go.dev/github.com/pullpace/pace/pacer/core/plan

@@ -37,7 +37,7 @@ const DockerHub = "docker.io"
 // capitals ("ACME/api"), so it keeps them.
 //
 // Hosts with the same name share their accounts and credentials. A host that only shares a quota is an alias in
-// internal/registries instead.
+// pacer/core/registries instead.
 func RegistryHost(host string) string {
 	if !strings.ContainsAny(host, ".:") {
 		return host

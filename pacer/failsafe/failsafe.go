@@ -24,11 +24,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/recorder"
 
-	"github.com/pullpace/pace/internal/marks"
-	"github.com/pullpace/pace/internal/refusal"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/heartbeat"
+	"github.com/pullpace/pace/pacer/kube/gate"
+	"github.com/pullpace/pace/pacer/kube/heartbeat"
+	"github.com/pullpace/pace/pacer/kube/marks"
+	"github.com/pullpace/pace/pacer/kube/refusal"
 )
 
 // These Reasons are in the list of the decision code, which this package does not use.

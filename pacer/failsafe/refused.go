@@ -13,9 +13,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
-	"github.com/pullpace/pace/internal/redact"
-	"github.com/pullpace/pace/internal/refusal"
-	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/pacer/kube/gate"
+	"github.com/pullpace/pace/pacer/kube/refusal"
+	"github.com/pullpace/pace/pacer/text/redact"
 )
 
 // The reasons of the Events about rejected releases.

@@ -24,7 +24,7 @@ import (
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/heartbeat"
+	"github.com/pullpace/pace/pacer/kube/heartbeat"
 )
 
 // Options say how the failsafe runs. See [Defaults].

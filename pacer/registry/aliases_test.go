@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/pullpace/pace/internal/registries"
+	"github.com/pullpace/pace/pacer/core/registries"
 )
 
 // An alias shares a quota, and may belong to anybody. Only Docker's own two names, which runtimes also take for docker.io,

@@ -18,8 +18,8 @@ import (
 
 	"golang.org/x/net/http/httpproxy"
 
-	"github.com/pullpace/pace/internal/redact"
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/text/redact"
 )
 
 // hubRegistry is the host to ask about Docker Hub.

@@ -26,10 +26,10 @@ import (
 	"github.com/distribution/reference"
 	"github.com/google/go-containerregistry/pkg/v1/types"
 
-	"github.com/pullpace/pace/internal/redact"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/text/prose"
+	"github.com/pullpace/pace/pacer/text/redact"
 )
 
 // Probe asks how much of the limit remains, by a HEAD for the manifest of repository[:tag]. The tag is latest by

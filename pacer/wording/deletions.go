@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/pullpace/pace/internal/pullfirst"
-	"github.com/pullpace/pace/internal/shell"
+	"github.com/pullpace/pace/pacer/pullfirst"
 	"github.com/pullpace/pace/pacer/text/prose"
+	"github.com/pullpace/pace/pacer/text/shell"
 )
 
 // risk completes the sentence "The deletion is held, because ...".

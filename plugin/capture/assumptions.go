@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/pullpace/pace/pacer/text/prose"
-	"github.com/pullpace/pace/plugin/internal/draft"
+	"github.com/pullpace/pace/plugin/capture/draft"
 	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/simulate/report"
 	"github.com/pullpace/pace/simulate/scenario"

@@ -6,8 +6,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/utils/ptr"
 
-	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/plugin/internal/draft"
+	"github.com/pullpace/pace/pacer/kube/gate"
+	"github.com/pullpace/pace/plugin/capture/draft"
 	"github.com/pullpace/pace/simulate/scenario"
 )
 

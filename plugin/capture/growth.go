@@ -13,12 +13,12 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/utils/ptr"
 
-	"github.com/pullpace/pace/internal/kube/inspect"
-	kubeworkload "github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/kube/inspect"
+	kubeworkload "github.com/pullpace/pace/pacer/kube/workload"
 	"github.com/pullpace/pace/pacer/text/prose"
-	"github.com/pullpace/pace/plugin/internal/draft"
-	"github.com/pullpace/pace/plugin/internal/guess"
+	"github.com/pullpace/pace/plugin/capture/draft"
+	"github.com/pullpace/pace/plugin/capture/guess"
 	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/simulate/scenario"
 )

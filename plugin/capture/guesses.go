@@ -7,12 +7,12 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
-	"github.com/pullpace/pace/internal/kube/inspect"
-	kubeworkload "github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/core"
-	"github.com/pullpace/pace/plugin/internal/guess"
-	"github.com/pullpace/pace/plugin/internal/manifest"
+	"github.com/pullpace/pace/pacer/kube/inspect"
+	kubeworkload "github.com/pullpace/pace/pacer/kube/workload"
+	"github.com/pullpace/pace/plugin/capture/guess"
 	"github.com/pullpace/pace/plugin/lists"
+	"github.com/pullpace/pace/plugin/manifest"
 	"github.com/pullpace/pace/simulate/scenario"
 )
 

@@ -3,7 +3,7 @@ package capture
 import (
 	"strings"
 
-	"github.com/pullpace/pace/plugin/internal/guess"
+	"github.com/pullpace/pace/plugin/capture/guess"
 	"github.com/pullpace/pace/simulate/scenario"
 )
 

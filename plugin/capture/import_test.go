@@ -15,9 +15,9 @@ import (
 	"testing/fstest"
 	"time"
 
-	"github.com/pullpace/pace/internal/input"
-	"github.com/pullpace/pace/plugin/internal/guess"
-	"github.com/pullpace/pace/plugin/internal/manifest"
+	"github.com/pullpace/pace/pacer/text/input"
+	"github.com/pullpace/pace/plugin/capture/guess"
+	"github.com/pullpace/pace/plugin/manifest"
 	"github.com/pullpace/pace/simulate"
 	"github.com/pullpace/pace/simulate/report"
 	"github.com/pullpace/pace/simulate/scenario"
@@ -403,7 +403,7 @@ func BenchmarkImport(b *testing.B) {
 // A cause without words would be missing from the assumptions, and the pulls would succeed without it.
 func TestEveryCauseHasWords(t *testing.T) {
 	t.Parallel()
-	source, err := os.ReadFile("../internal/manifest/omissions.go")
+	source, err := os.ReadFile("../manifest/omissions.go")
 	causes := regexp.MustCompile(`Cause = "(\w+)"`).FindAllSubmatch(source, -1)
 	if err != nil || len(causes) == 0 {
 		t.Fatalf("no cause was found: %v", err)

@@ -9,8 +9,8 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 	"k8s.io/utils/ptr"
 
-	kubeworkload "github.com/pullpace/pace/internal/kube/workload"
-	"github.com/pullpace/pace/plugin/internal/draft"
+	kubeworkload "github.com/pullpace/pace/pacer/kube/workload"
+	"github.com/pullpace/pace/plugin/capture/draft"
 	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/simulate/scenario"
 )

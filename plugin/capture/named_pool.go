@@ -11,10 +11,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 
-	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/pacer/kube/inspect"
 	"github.com/pullpace/pace/pacer/text/prose"
+	"github.com/pullpace/pace/plugin/capture/draft"
 	"github.com/pullpace/pace/plugin/cluster"
-	"github.com/pullpace/pace/plugin/internal/draft"
 	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate/report"

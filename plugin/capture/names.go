@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/plugin/internal/draft"
+	"github.com/pullpace/pace/plugin/capture/draft"
 )
 
 // Names decides what things are called in the file. The same thing always gets the same name.

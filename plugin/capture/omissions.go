@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"slices"
 
-	kubeworkload "github.com/pullpace/pace/internal/kube/workload"
-	"github.com/pullpace/pace/plugin/internal/manifest"
+	kubeworkload "github.com/pullpace/pace/pacer/kube/workload"
 	"github.com/pullpace/pace/plugin/lists"
+	"github.com/pullpace/pace/plugin/manifest"
 	"github.com/pullpace/pace/simulate/report"
 	"github.com/pullpace/pace/simulate/scenario"
 )

@@ -6,8 +6,8 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
-	"github.com/pullpace/pace/internal/kube/inspect"
-	"github.com/pullpace/pace/plugin/internal/manifest"
+	"github.com/pullpace/pace/pacer/kube/inspect"
+	"github.com/pullpace/pace/plugin/manifest"
 	"github.com/pullpace/pace/simulate/scenario"
 )
 

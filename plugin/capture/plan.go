@@ -10,11 +10,11 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
-	"github.com/pullpace/pace/internal/kube/inspect"
-	"github.com/pullpace/pace/internal/registries"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/plugin/internal/draft"
-	"github.com/pullpace/pace/plugin/internal/guess"
+	"github.com/pullpace/pace/pacer/core/registries"
+	"github.com/pullpace/pace/pacer/kube/inspect"
+	"github.com/pullpace/pace/plugin/capture/draft"
+	"github.com/pullpace/pace/plugin/capture/guess"
 	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/simulate/scenario"
 )

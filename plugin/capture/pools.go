@@ -14,10 +14,10 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apimachinery/pkg/util/version"
 
-	"github.com/pullpace/pace/internal/kube/inspect"
-	kubeworkload "github.com/pullpace/pace/internal/kube/workload"
+	"github.com/pullpace/pace/pacer/kube/inspect"
+	kubeworkload "github.com/pullpace/pace/pacer/kube/workload"
+	"github.com/pullpace/pace/plugin/capture/draft"
 	"github.com/pullpace/pace/plugin/cluster"
-	"github.com/pullpace/pace/plugin/internal/draft"
 	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/simulate/scenario"
 )

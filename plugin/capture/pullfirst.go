@@ -6,10 +6,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/pullpace/pace/internal/kube/ruleset"
-	kubeworkload "github.com/pullpace/pace/internal/kube/workload"
-	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/kube/ruleset"
+	kubeworkload "github.com/pullpace/pace/pacer/kube/workload"
+	"github.com/pullpace/pace/pacer/pullfirst"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/simulate/scenario"
 )

@@ -9,7 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/pullpace/pace/internal/kube/workload"
+	"github.com/pullpace/pace/pacer/kube/workload"
 )
 
 // Workload describes the pods of an object of any kind, from a cluster or from a file.

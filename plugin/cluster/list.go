@@ -22,8 +22,8 @@ import (
 	"k8s.io/client-go/tools/pager"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/pullpace/pace/internal/kube/inspect"
-	"github.com/pullpace/pace/plugin/internal/objectlist"
+	"github.com/pullpace/pace/pacer/kube/inspect"
+	"github.com/pullpace/pace/plugin/cluster/objectlist"
 )
 
 // Each visits every object of a kind, page by page. The kind is that of the empty list.

@@ -14,9 +14,9 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/pullpace/pace/internal/marks"
-	"github.com/pullpace/pace/internal/refusal"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/kube/marks"
+	"github.com/pullpace/pace/pacer/kube/refusal"
 )
 
 // SetOrder writes a person's order on an object.

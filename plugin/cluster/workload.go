@@ -13,11 +13,11 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/pullpace/pace/internal/kube/inspect"
-	"github.com/pullpace/pace/internal/kube/workload"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
-	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/pacer/kube/gate"
+	"github.com/pullpace/pace/pacer/kube/inspect"
+	"github.com/pullpace/pace/pacer/kube/workload"
 )
 
 // DeploymentOf reads a Deployment. The error says what to do if it does not exist.

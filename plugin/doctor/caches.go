@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/pullpace/pace/internal/kube/inspect"
-	"github.com/pullpace/pace/internal/registries"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/pacer/core/registries"
+	"github.com/pullpace/pace/pacer/kube/inspect"
 )
 
 // relaysThrottling reports whether the pulls from a host go through a cache that passes on the 429s of its upstream.

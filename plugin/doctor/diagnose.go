@@ -12,8 +12,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/core/quota"
+	"github.com/pullpace/pace/pacer/kube/inspect"
 	"github.com/pullpace/pace/pacer/text/prose"
 	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"

@@ -7,7 +7,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/pullpace/pace/internal/kube/workload"
+	"github.com/pullpace/pace/pacer/kube/workload"
 )
 
 func digestOf(digit rune) string { return "@sha256:" + strings.Repeat(string(digit), 64) }

@@ -6,10 +6,10 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
-	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/kube/ruleset"
 	"github.com/pullpace/pace/pacer/text/prose"
-	"github.com/pullpace/pace/plugin/internal/copies"
+	"github.com/pullpace/pace/plugin/doctor/copies"
 	"github.com/pullpace/pace/plugin/view"
 )
 

@@ -6,9 +6,9 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/plugin/internal/mirror"
+	"github.com/pullpace/pace/pacer/kube/inspect"
+	"github.com/pullpace/pace/plugin/doctor/mirror"
 )
 
 // withSpegel plants an incident, and runs Spegel on all nodes.

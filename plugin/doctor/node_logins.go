@@ -5,9 +5,9 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
-	"github.com/pullpace/pace/internal/kube/workload"
-	"github.com/pullpace/pace/internal/registries"
 	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/pacer/core/registries"
+	"github.com/pullpace/pace/pacer/kube/workload"
 )
 
 // isDeniedWithoutSecret reports whether a registry denies a pod that is known to have no pull secret.

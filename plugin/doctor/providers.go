@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/pullpace/pace/pacer/core/feedback"
-	"github.com/pullpace/pace/plugin/internal/mirror"
+	"github.com/pullpace/pace/plugin/doctor/mirror"
 	"github.com/pullpace/pace/plugin/view"
 )
 

@@ -8,8 +8,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 
-	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/kube/inspect"
 	"github.com/pullpace/pace/pacer/kube/pulled"
 )
 

@@ -1,8 +1,8 @@
 package doctor
 
 import (
-	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/pacer/text/shell"
 )
 
 // judgeSignature explains a failed verification. A runtime looks for a signature only after it has resolved the image.

@@ -8,11 +8,11 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 
-	"github.com/pullpace/pace/internal/kube/ruleset"
-	"github.com/pullpace/pace/internal/kube/workload"
-	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/pacer/kube/ruleset"
+	"github.com/pullpace/pace/pacer/kube/workload"
 	"github.com/pullpace/pace/pacer/text/prose"
+	"github.com/pullpace/pace/pacer/text/shell"
 	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/plugin/view"
 )

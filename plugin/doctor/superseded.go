@@ -6,10 +6,10 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/pullpace/pace/internal/kube/inspect"
-	"github.com/pullpace/pace/internal/kube/workload"
-	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/pacer/kube/inspect"
+	"github.com/pullpace/pace/pacer/kube/workload"
+	"github.com/pullpace/pace/pacer/text/shell"
 )
 
 // isSuperseded reports whether a failure is that of a pod whose workload has a newer template, and does not replace the pod.

@@ -10,8 +10,8 @@ import (
 	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 
-	"github.com/pullpace/pace/plugin/internal/installation"
 	"github.com/pullpace/pace/plugin/setup"
+	"github.com/pullpace/pace/plugin/setup/installation"
 )
 
 // granted returns "account verb resource" for each cluster-wide permission of Pace's service accounts.

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/text/prose"
+	"github.com/pullpace/pace/pacer/text/shell"
 	"github.com/pullpace/pace/pacer/wording"
 	"github.com/pullpace/pace/plugin/lists"
 )

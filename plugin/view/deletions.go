@@ -6,9 +6,9 @@ import (
 	"math"
 	"time"
 
-	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/text/prose"
+	"github.com/pullpace/pace/pacer/text/shell"
 	"github.com/pullpace/pace/pacer/wording"
 	"github.com/pullpace/pace/plugin/lists"
 	"github.com/pullpace/pace/simulate/report"

@@ -6,10 +6,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/text/prose"
+	"github.com/pullpace/pace/pacer/text/shell"
 	"github.com/pullpace/pace/simulate/report"
 )
 

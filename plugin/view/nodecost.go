@@ -6,8 +6,8 @@ import (
 	"io"
 	"strings"
 
-	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/text/prose"
+	"github.com/pullpace/pace/pacer/text/shell"
 )
 
 // NodeCost is the answer of `cost nodepool/NAME`: the price of new nodes.

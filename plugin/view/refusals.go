@@ -3,7 +3,7 @@ package view
 import (
 	"time"
 
-	"github.com/pullpace/pace/internal/shell"
+	"github.com/pullpace/pace/pacer/text/shell"
 )
 
 // Suspension says that Pace holds no new pod in a namespace, because the API server rejected a release there.

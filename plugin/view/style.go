@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/text/prose"
+	"github.com/pullpace/pace/pacer/text/shell"
 	"github.com/pullpace/pace/pacer/wording"
 	"github.com/pullpace/pace/simulate/report"
 )

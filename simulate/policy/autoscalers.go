@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/pullpace/pace/pacer/core/engine"
-	"github.com/pullpace/pace/pacer/intake"
+	"github.com/pullpace/pace/pacer/core/intake"
 	"github.com/pullpace/pace/simulate/model"
 	"github.com/pullpace/pace/simulate/scenario"
 )

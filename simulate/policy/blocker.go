@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pullpace/pace/internal/pullfirst"
+	"github.com/pullpace/pace/pacer/pullfirst"
 )
 
 // The holds of a Deployment end together. While all its pulls go well, one that cannot end yet keeps every other waiting, so a turn

@@ -3,8 +3,8 @@ package policy
 import (
 	"cmp"
 
-	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/pullfirst"
 	"github.com/pullpace/pace/simulate/scenario"
 )
 

@@ -3,9 +3,9 @@ package policy
 import (
 	"time"
 
-	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/pullfirst"
 	"github.com/pullpace/pace/simulate/model"
 )
 

@@ -3,8 +3,8 @@ package policy
 import (
 	"slices"
 
-	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/pullfirst"
 	"github.com/pullpace/pace/simulate/model"
 )
 

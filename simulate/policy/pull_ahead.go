@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/core/engine"
+	"github.com/pullpace/pace/pacer/pullfirst"
 	"github.com/pullpace/pace/simulate/model"
 	"github.com/pullpace/pace/simulate/scenario"
 )

@@ -4,10 +4,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
-	"github.com/pullpace/pace/pacer/intake"
+	"github.com/pullpace/pace/pacer/core/intake"
+	"github.com/pullpace/pace/pacer/pullfirst"
 	"github.com/pullpace/pace/simulate/model"
 )
 

@@ -15,9 +15,9 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
-	"github.com/pullpace/pace/internal/input"
-	"github.com/pullpace/pace/internal/redact"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/text/input"
+	"github.com/pullpace/pace/pacer/text/redact"
 )
 
 // Decode reads a scenario, fills in defaults and checks it. The error lists everything that is wrong.

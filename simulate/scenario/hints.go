@@ -11,7 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
-	"github.com/pullpace/pace/internal/input"
+	"github.com/pullpace/pace/pacer/text/input"
 )
 
 // level is a mapping that is being read, with the type of its fields.

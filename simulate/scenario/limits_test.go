@@ -9,7 +9,7 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
-	"github.com/pullpace/pace/internal/input"
+	"github.com/pullpace/pace/pacer/text/input"
 )
 
 const smallScenario = "apiVersion: pullpace.dev/v1alpha1\nkind: Scenario\nmetadata: {name: t}\nspec:\n  nodePools: [{name: p, nodes: 1}]\n"

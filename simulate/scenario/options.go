@@ -9,7 +9,7 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
-	"github.com/pullpace/pace/internal/input"
+	"github.com/pullpace/pace/pacer/text/input"
 )
 
 // maxOptions limits the options of a file, because each one runs every policy again.

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/pullpace/pace/internal/registries"
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/registries"
 	"github.com/pullpace/pace/simulate/internal/edit"
 )
 

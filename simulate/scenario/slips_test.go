@@ -10,7 +10,7 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
-	"github.com/pullpace/pace/internal/input/inputtest"
+	"github.com/pullpace/pace/pacer/text/input/inputtest"
 )
 
 var (

@@ -7,7 +7,7 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
-	"github.com/pullpace/pace/internal/input"
+	"github.com/pullpace/pace/pacer/text/input"
 )
 
 // isNull reports whether a field has no value.

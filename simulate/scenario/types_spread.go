@@ -1,6 +1,6 @@
 package scenario
 
-import "github.com/pullpace/pace/pacer/intake"
+import "github.com/pullpace/pace/pacer/core/intake"
 
 // TopologyKey is the node label that pods are spread over.
 type TopologyKey string

@@ -14,8 +14,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pullpace/pace/internal/redact"
 	"github.com/pullpace/pace/pacer/core/quota"
+	"github.com/pullpace/pace/pacer/text/redact"
 	"github.com/pullpace/pace/simulate/report"
 )
 

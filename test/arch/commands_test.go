@@ -89,7 +89,7 @@ func TestOnlyTheDraftWritesScenarios(t *testing.T) {
 		}
 		return err
 	})
-	if writers = slices.Compact(writers); err != nil || !slices.Equal(writers, []string{"../../plugin/internal/draft"}) {
-		t.Errorf("scenarios are written in %v (%v): fill a draft of plugin/internal/draft instead", writers, err)
+	if writers = slices.Compact(writers); err != nil || !slices.Equal(writers, []string{"../../plugin/capture/draft"}) {
+		t.Errorf("scenarios are written in %v (%v): fill a draft of plugin/capture/draft instead", writers, err)
 	}
 }

@@ -18,12 +18,12 @@ import (
 
 func TestFilesOfTheTrackerOnlyUseThoseBelow(t *testing.T) {
 	t.Parallel()
-	checkFloors(t, "internal/kube/tracking")
+	checkFloors(t, "pacer/kube/tracking")
 }
 
 func TestFilesOfHeldDeletionsOnlyUseThoseBelow(t *testing.T) {
 	t.Parallel()
-	checkFloors(t, "internal/kube/deletions")
+	checkFloors(t, "pacer/kube/deletions")
 }
 
 func TestFilesOfTheEngineOnlyUseThoseBelow(t *testing.T) {

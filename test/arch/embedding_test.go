@@ -10,7 +10,7 @@ import (
 // Types without methods are only data, and may be embedded.
 func TestPartsOfTheEngineLedgerAndTrackerHaveNames(t *testing.T) {
 	t.Parallel()
-	folders := []string{"pacer/core/engine", "pacer/core/quota", "internal/kube/tracking", "internal/kube/deletions"}
+	folders := []string{"pacer/core/engine", "pacer/core/quota", "pacer/kube/tracking", "pacer/kube/deletions"}
 	structs := 0
 	for _, p := range load(t) {
 		if !slices.Contains(folders, p.folder()) {

@@ -16,53 +16,53 @@ type layer struct {
 // layers lists every folder with code. The first that matches a package counts.
 func layers() []layer {
 	return []layer{
-		{"pacer/core", []string{"internal/registries"},
+		{"pacer/core", []string{"pacer/core/registries"},
 			"the decision code runs in the cluster, in the simulator and in dry runs, so it depends on none of them"},
 		{"pacer/api", []string{"pacer/core"}, "the types of the API, and the only code that converts them to core"},
-		{"pacer/gate", []string{"pacer/api"}, "the failsafe removes gates too, and must not depend on the decision code"},
-		{"pacer/heartbeat", []string{"pacer/api"}, "the failsafe reads signs of life too, and must not depend on the decision code"},
-		{"pacer/intake", []string{"pacer/core"}, "the controller and the simulator both use it, so it depends on neither"},
-		{"internal/kube", []string{"pacer/core", "pacer/api", "pacer/gate", "pacer/intake", "pacer/kube/pulled"}, "it converts between cluster objects and core, and needs the API types that select them"},
+		{"pacer/kube/gate", []string{"pacer/api"}, "the failsafe removes gates too, and must not depend on the decision code"},
+		{"pacer/kube/heartbeat", []string{"pacer/api"}, "the failsafe reads signs of life too, and must not depend on the decision code"},
+		{"pacer/core/intake", []string{"pacer/core"}, "the controller and the simulator both use it, so it depends on neither"},
+		{"pacer/kube", []string{"pacer/core", "pacer/api", "pacer/kube/gate", "pacer/core/intake", "pacer/kube/pulled"}, "it converts between cluster objects and core, and needs the API types that select them"},
 		{"pacer/kube/pulled", nil, "it reads the Events of kubelets, for the controller and the plugin"},
-		{"pacer/shadow", []string{"pacer/core"}, "only the engine decides, also for policies that only watch"},
+		{"pacer/core/shadow", []string{"pacer/core"}, "only the engine decides, also for policies that only watch"},
 		{"pacer/registry", []string{"pacer/core", "pacer/wording"}, "a probe needs a registry and no cluster"},
-		{"pacer/proof", []string{"pacer/api"}, "the controller and the plugin share it, and no decision depends on it"},
+		{"pacer/kube/proof", []string{"pacer/api"}, "the controller and the plugin share it, and no decision depends on it"},
 		{"pacer/probe", []string{"pacer/core", "pacer/registry", "pacer/wording"}, "the pod that asks from an egress group needs only the registry, not what is paced"},
-		{"pacer/failsafe", []string{"pacer/api", "pacer/gate", "pacer/heartbeat"},
+		{"pacer/failsafe", []string{"pacer/api", "pacer/kube/gate", "pacer/kube/heartbeat"},
 			"it starts pods when the controller is gone, perhaps because the decision code is broken, so it must not depend on that"},
-		{"pacer/internal/dryrun", []string{"pacer/api", "internal/kube"}, "the webhook and the controller both ask what a replacement will be"},
-		{"pacer/internal/access", nil, "the API server decides who may read an endpoint, whatever that serves"},
-		{"pacer/tape", []string{"pacer/core"}, "it records calls of the engine, whoever makes them"},
-		{"pacer/metrics", []string{"pacer/core", "pacer/api", "internal/kube", "pacer/proof", "pacer/shadow"}, "all that count things import it, so it imports none of them"},
-		{"pacer/readings", []string{"pacer/core", "pacer/api", "internal/kube", "pacer/probe", "pacer/registry"}, "the controller tells it what to ask"},
-		{"pacer/status", []string{"pacer/core", "pacer/api", "pacer/gate", "pacer/internal/access", "internal/kube", "pacer/metrics", "pacer/proof", "pacer/shadow", "pacer/wording"},
+		{"pacer/controller/dryrun", []string{"pacer/api", "pacer/kube"}, "the webhook and the controller both ask what a replacement will be"},
+		{"pacer/controller/access", nil, "the API server decides who may read an endpoint, whatever that serves"},
+		{"pacer/controller/tape", []string{"pacer/core"}, "it records calls of the engine, whoever makes them"},
+		{"pacer/controller/metrics", []string{"pacer/core", "pacer/api", "pacer/kube", "pacer/kube/proof", "pacer/core/shadow"}, "all that count things import it, so it imports none of them"},
+		{"pacer/controller/readings", []string{"pacer/core", "pacer/api", "pacer/kube", "pacer/probe", "pacer/registry"}, "the controller tells it what to ask"},
+		{"pacer/controller/status", []string{"pacer/core", "pacer/api", "pacer/kube/gate", "pacer/controller/access", "pacer/kube", "pacer/controller/metrics", "pacer/kube/proof", "pacer/core/shadow", "pacer/wording"},
 			"the controller hands it the result of a turn to write down"},
-		{"pacer/webhook", []string{"pacer/core", "pacer/api", "pacer/gate", "pacer/heartbeat", "pacer/intake", "pacer/internal/dryrun", "internal/kube", "pacer/proof", "pacer/recreate", "pacer/wording"},
+		{"pacer/controller/webhook", []string{"pacer/core", "pacer/api", "pacer/kube/gate", "pacer/kube/heartbeat", "pacer/core/intake", "pacer/controller/dryrun", "pacer/kube", "pacer/kube/proof", "pacer/controller/recreate", "pacer/wording"},
 			"every replica answers admission, also those that take no turns"},
-		{"pacer/recreate", []string{"pacer/api", "pacer/gate", "internal/kube"}, "the webhook and the controller both write the ReplicaSets of a held Recreate Deployment"},
-		{"pacer/prepull", []string{"pacer/core", "pacer/api", "pacer/gate", "pacer/intake", "internal/kube", "pacer/wording"}, "it pulls images with pods, which the engine starts like all others"},
-		{"pacer/argo", []string{"pacer/core", "pacer/intake", "internal/kube", "pacer/wording"}, "every replica answers for steps of Rollouts, from the result of the last turn"},
+		{"pacer/controller/recreate", []string{"pacer/api", "pacer/kube/gate", "pacer/kube"}, "the webhook and the controller both write the ReplicaSets of a held Recreate Deployment"},
+		{"pacer/controller/prepull", []string{"pacer/core", "pacer/api", "pacer/kube/gate", "pacer/core/intake", "pacer/kube", "pacer/wording"}, "it pulls images with pods, which the engine starts like all others"},
+		{"pacer/controller/argo", []string{"pacer/core", "pacer/core/intake", "pacer/kube", "pacer/wording"}, "every replica answers for steps of Rollouts, from the result of the last turn"},
 		{"pacer/wording", []string{"pacer/core"}, "it makes texts from Reasons and holds, without cluster objects"},
-		{"pacer/controller", []string{"pacer", "internal/kube"}, "it puts all parts of the controller together"},
-		{"pacer/program", []string{"pacer/controller", "pacer/failsafe", "pacer/probe", "pacer/registry"}, "it starts the parts that run in a cluster, and the plugin brings it there"},
+		{"pacer/controller", []string{"pacer", "pacer/kube"}, "it puts all parts of the controller together"},
+		{"pacer", []string{"pacer/controller", "pacer/failsafe", "pacer/probe", "pacer/registry"}, "it starts the parts that run in a cluster, and the plugin brings it there"},
 		{"simulate/kernel", nil, "it is an event queue and needs no registries"},
 		{"simulate/report", nil, "scenarios and the plugin both use it, so it depends on neither"},
 		{"simulate/search", []string{"simulate/report"}, "it varies a scenario, and its caller runs it"},
-		{"simulate", []string{"pacer/core", "pacer/api", "pacer/intake", "internal/pullfirst"}, "the simulator uses the same engine as the controller, and no cluster"},
-		{"plugin/view", []string{"simulate/report", "simulate/search", "pacer/core", "pacer/heartbeat", "pacer/wording"},
+		{"simulate", []string{"pacer/core", "pacer/api", "pacer/core/intake", "pacer/pullfirst"}, "the simulator uses the same engine as the controller, and no cluster"},
+		{"plugin/view", []string{"simulate/report", "simulate/search", "pacer/core", "pacer/kube/heartbeat", "pacer/wording"},
 			"a view turns a model into text: results of simulations are models, and signs of life and times read as in the controller"},
-		{"plugin", []string{"simulate", "pacer/core", "internal/kube", "pacer/kube/pulled", "pacer/api", "pacer/gate", "pacer/registry", "pacer/proof", "pacer/wording", "manifests", "docs"},
+		{"plugin", []string{"simulate", "pacer/core", "pacer/kube", "pacer/kube/pulled", "pacer/api", "pacer/kube/gate", "pacer/registry", "pacer/kube/proof", "pacer/wording", "manifests", "docs"},
 			"the plugin talks to the API server, not to the controller's code"},
 		{"release", []string{"plugin", "manifests"}, "a release is built from the sources, with the manifests that the plugin installs"},
-		{"cmd", []string{"plugin", "pacer/program"}, "commands only put packages together"},
-		{"internal/pullfirst", []string{"pacer/core", "pacer/api", "pacer/intake"}, "the controller and the simulator both use it, so it depends on neither"},
-		{"internal/imagecheck", []string{"pacer/core", "pacer/api", "pacer/registry", "pacer/wording", "internal/kube"}, "the controller and the plugin both check images, so it depends on neither"},
-		{"internal/declare", []string{"pacer/core", "pacer/api"}, "the simulator and the plugin both use it, so it depends on neither"},
-		{"internal/marks", []string{"pacer/api", "pacer/gate"}, "the webhook, the controller, the failsafe and the plugin all write the marks of kept pods"},
+		{"cmd", []string{"plugin", "pacer"}, "commands only put packages together"},
+		{"pacer/pullfirst", []string{"pacer/core", "pacer/api", "pacer/core/intake"}, "the controller and the simulator both use it, so it depends on neither"},
+		{"pacer/kube/imagecheck", []string{"pacer/core", "pacer/api", "pacer/registry", "pacer/wording", "pacer/kube"}, "the controller and the plugin both check images, so it depends on neither"},
+		{"simulate/declare", []string{"pacer/core", "pacer/api"}, "the simulator and the plugin both use it, so it depends on neither"},
+		{"pacer/kube/marks", []string{"pacer/api", "pacer/kube/gate"}, "the webhook, the controller, the failsafe and the plugin all write the marks of kept pods"},
 		{"internal", nil, "every program may use these packages, so they depend on none"},
 		{"manifests", nil, "embedded files"},
 		{"docs", []string{"pacer", "plugin", "simulate", "manifests"}, "programs embed some pages, and tests run the examples in others"},
-		{"test", []string{"internal/kube", "cmd", "plugin", "pacer", "simulate", "manifests", "release", "docs"}, "tests may use everything"},
+		{"test", []string{"pacer/kube", "cmd", "plugin", "pacer", "simulate", "manifests", "release", "docs"}, "tests may use everything"},
 	}
 }
 
@@ -90,7 +90,7 @@ func TestPackagesImportOnlyWhatTheirLayerMay(t *testing.T) {
 		seen[l.folder] = true
 		for _, path := range p.Imports {
 			folder, internal := strings.CutPrefix(path, module+"/")
-			if within(folder, "internal") && !within(folder, "internal/kube") && !within(p.folder(), pureFolders...) {
+			if within(folder, "internal") && !within(folder, "pacer/kube") && !within(p.folder(), pureFolders...) {
 				continue
 			}
 			if internal && !within(folder, append(l.allowed, l.folder)...) {
@@ -113,7 +113,7 @@ var pureImports = []string{
 }
 
 // pureFolders must be pure: no I/O, no clock, no goroutines, no globals.
-var pureFolders = []string{"pacer/core", "pacer/intake", "internal/pullfirst", "internal/registries", "pacer/shadow", "simulate/kernel", "simulate/identify", "simulate/limiter", "simulate/model", "simulate/policy"}
+var pureFolders = []string{"pacer/core", "pacer/core/intake", "pacer/pullfirst", "pacer/core/registries", "pacer/core/shadow", "simulate/kernel", "simulate/identify", "simulate/limiter", "simulate/model", "simulate/policy"}
 
 // modelImports are further packages for the simulator, which needs hashes of its event logs.
 var modelImports = []string{"crypto/sha256", "encoding/binary", "encoding/hex", "hash"}
@@ -163,9 +163,9 @@ func bans() []ban {
 		{path: "io/ioutil", tests: true, why: "os and io have it all"},
 		{path: "net/http/pprof", why: "it registers itself on a global mux"},
 		{path: "expvar", why: "it registers itself on a global mux"},
-		{path: module + "/internal/registries", folders: []string{"pacer/registry", "pacer/probe", "pacer/readings"}, why: "a new alias must never widen where credentials go"},
+		{path: module + "/internal/registries", folders: []string{"pacer/registry", "pacer/probe", "pacer/controller/readings"}, why: "a new alias must never widen where credentials go"},
 		{path: "k8s.io/client-go/kubernetes", folders: []string{"plugin/view", "simulate"}, why: "views and the simulator need no cluster"},
-		{path: "k8s.io/api/core/v1", folders: []string{"plugin/view", "pacer/registry", "simulate"}, why: "only internal/kube and those that act on objects know them"},
+		{path: "k8s.io/api/core/v1", folders: []string{"plugin/view", "pacer/registry", "simulate"}, why: "only pacer/kube and those that act on objects know them"},
 	}
 }
 

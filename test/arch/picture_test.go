@@ -22,9 +22,9 @@ func boxName(folder string) string {
 	switch {
 	case folder == "pacer/core":
 		return ""
-	case within(folder, "pacer/kube", "internal/kube/internal", "internal/kube/kubetest"):
+	case within(folder, "pacer/kube", "pacer/kube/internal", "pacer/kube/kubetest"):
 		return ""
-	case within(folder, "internal/kube"):
+	case within(folder, "pacer/kube"):
 		return folder
 	case within(folder, "pacer/core"):
 		return strings.TrimPrefix(folder, "pacer/")

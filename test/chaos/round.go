@@ -16,7 +16,7 @@ import (
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/pacer/kube/gate"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/ground"
 	"github.com/pullpace/pace/test/registry"

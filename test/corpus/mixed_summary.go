@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/pullpace/pace/internal/shell"
+	"github.com/pullpace/pace/pacer/text/shell"
 )
 
 // daysPerHarm is in how many mixed days one may be later or refused. No day may show meddling.

@@ -3,8 +3,8 @@ package differential
 import (
 	"cmp"
 
-	"github.com/pullpace/pace/internal/kube/tracking"
 	"github.com/pullpace/pace/pacer/core/engine"
+	"github.com/pullpace/pace/pacer/kube/tracking"
 	"github.com/pullpace/pace/simulate/model"
 )
 

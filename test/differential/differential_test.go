@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pullpace/pace/internal/kube/ruleset"
 	"github.com/pullpace/pace/pacer/core/engine"
+	"github.com/pullpace/pace/pacer/kube/ruleset"
 	"github.com/pullpace/pace/simulate/model"
 	"github.com/pullpace/pace/simulate/policy"
 	"github.com/pullpace/pace/simulate/scenario"

@@ -1,6 +1,6 @@
 // Package differential checks that the simulator tells the engine what the controller would tell it in a cluster.
 //
-// Both share the engine, but each translates its own world into events: simulate/policy a simulated one, and internal/kube
+// Both share the engine, but each translates its own world into events: simulate/policy a simulated one, and pacer/kube
 // Kubernetes objects. The tests run seeded scenarios, and render each simulated world as objects. At each of the simulator's
 // scheduling cycles, they feed these objects to a real tracker and a second engine, and compare the events and the decisions.
 // Some worlds are scale-ups, with the objects of Karpenter or cluster-autoscaler.

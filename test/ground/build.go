@@ -13,7 +13,7 @@ import (
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 	"github.com/google/go-containerregistry/pkg/v1/layout"
 
-	"github.com/pullpace/pace/release"
+	"github.com/pullpace/pace/cmd/release/artifacts"
 	"github.com/pullpace/pace/test/cluster"
 	"github.com/pullpace/pace/test/cluster/binaries"
 	"github.com/pullpace/pace/test/cluster/images"
@@ -43,7 +43,7 @@ func Prebuild(ctx context.Context, log io.Writer, dir string) error {
 	if err := builder.Program(ctx, "cmd/"+pluginFile, filepath.Join(dir, pluginFile)); err != nil {
 		return err
 	}
-	tree, err := release.Find(ctx)
+	tree, err := artifacts.Find(ctx)
 	if err != nil {
 		return err
 	}
@@ -52,7 +52,7 @@ func Prebuild(ctx context.Context, log io.Writer, dir string) error {
 
 // Publish builds the image of Pace and stores it in the registry. It returns the reference by digest.
 func (g *Ground) Publish(ctx context.Context, version string) (string, error) {
-	tree, err := release.Find(ctx)
+	tree, err := artifacts.Find(ctx)
 	if err != nil {
 		return "", err
 	}
@@ -64,12 +64,12 @@ func (g *Ground) Publish(ctx context.Context, version string) (string, error) {
 }
 
 // buildImage builds the image of Pace as a release does, but only for this machine.
-func buildImage(ctx context.Context, tree release.Tree, version string) (v1.ImageIndex, error) {
+func buildImage(ctx context.Context, tree artifacts.Tree, version string) (v1.ImageIndex, error) {
 	tree.KeepPaths = true
-	return tree.Image(ctx, release.Commit{Version: version, At: time.Unix(0, 0)}, machine())
+	return tree.Image(ctx, artifacts.Commit{Version: version, At: time.Unix(0, 0)}, machine())
 }
 
-func storeImage(ctx context.Context, tree release.Tree, version, dir string) error {
+func storeImage(ctx context.Context, tree artifacts.Tree, version, dir string) error {
 	image, err := buildImage(ctx, tree, version)
 	if err != nil {
 		return err
@@ -100,4 +100,4 @@ func (g *Ground) publish(ctx context.Context, image v1.ImageIndex, version strin
 }
 
 // machine returns the platform of this machine.
-func machine() release.Platform { return release.Platform{OS: runtime.GOOS, Arch: runtime.GOARCH} }
+func machine() artifacts.Platform { return artifacts.Platform{OS: runtime.GOOS, Arch: runtime.GOARCH} }

@@ -11,7 +11,7 @@ import (
 	"path/filepath"
 	"runtime"
 
-	"github.com/pullpace/pace/release"
+	"github.com/pullpace/pace/cmd/release/artifacts"
 	"github.com/pullpace/pace/test/cluster/binaries"
 )
 
@@ -53,7 +53,7 @@ func BuildEarlier(ctx context.Context, log io.Writer, commit string) (string, er
 		if err != nil {
 			return err
 		}
-		plugin, err := source.Build(ctx, "cmd/"+pluginFile, machine(), release.Stamp{Version: versionOf(commit)})
+		plugin, err := source.Build(ctx, "cmd/"+pluginFile, machine(), artifacts.Stamp{Version: versionOf(commit)})
 		if err != nil {
 			return err
 		}
@@ -66,18 +66,18 @@ func BuildEarlier(ctx context.Context, log io.Writer, commit string) (string, er
 }
 
 // SourceAt unpacks a commit from the history of the repository below dir.
-func SourceAt(ctx context.Context, commit, dir string) (release.Tree, error) {
-	here, err := release.Find(ctx)
+func SourceAt(ctx context.Context, commit, dir string) (artifacts.Tree, error) {
+	here, err := artifacts.Find(ctx)
 	if err != nil {
-		return release.Tree{}, err
+		return artifacts.Tree{}, err
 	}
-	source := release.Tree{Root: filepath.Join(dir, "source"), KeepPaths: true}
+	source := artifacts.Tree{Root: filepath.Join(dir, "source"), KeepPaths: true}
 	packed := filepath.Join(dir, "source.tar")
 	archive := exec.CommandContext(ctx, "git", "archive", "-o", packed, commit)
 	archive.Dir = here.Root
 	for _, cmd := range []*exec.Cmd{archive, exec.CommandContext(ctx, "mkdir", source.Root), exec.CommandContext(ctx, "tar", "-xf", packed, "-C", source.Root)} {
 		if out, err := cmd.CombinedOutput(); err != nil {
-			return release.Tree{}, fmt.Errorf("taking commit %s from the history, which a shallow clone lacks: %w\n%s", commit, err, out)
+			return artifacts.Tree{}, fmt.Errorf("taking commit %s from the history, which a shallow clone lacks: %w\n%s", commit, err, out)
 		}
 	}
 	return source, nil

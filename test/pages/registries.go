@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/pullpace/pace/internal/registries"
+	"github.com/pullpace/pace/pacer/core/registries"
 )
 
 // Registries returns the page about the registries that have a profile.

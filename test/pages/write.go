@@ -8,9 +8,9 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/pullpace/pace/pacer/controller/metrics"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/failsafe"
-	"github.com/pullpace/pace/pacer/metrics"
 )
 
 // collected is a registry of metrics that only remembers them.

@@ -29,7 +29,7 @@ import (
 	podutils "sigs.k8s.io/karpenter/pkg/utils/pod"
 	"sigs.k8s.io/yaml"
 
-	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/pacer/kube/gate"
 )
 
 // CRI-O refuses a name without a registry only if it is ambiguous.

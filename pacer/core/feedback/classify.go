@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/pullpace/pace/internal/registries"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/quota"
+	"github.com/pullpace/pace/pacer/core/registries"
 )
 
 // Failure is what the message of a failed pull means.

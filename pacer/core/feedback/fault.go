@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/pullpace/pace/internal/registries"
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/registries"
 )
 
 // Fact is something that is known beside the words of a failed pull. Facts are bits, so that a set of them is one too.

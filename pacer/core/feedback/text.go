@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/pullpace/pace/internal/registries"
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/registries"
 )
 
 // separator stands between the messages of several tries. A kubelet tries one login after the other and lists all

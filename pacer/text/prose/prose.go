@@ -7,7 +7,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/pullpace/pace/internal/redact"
+	"github.com/pullpace/pace/pacer/text/redact"
 )
 
 // Plural writes a number of things: "1 pod", "2 pods", "2 registries", "2 patches".

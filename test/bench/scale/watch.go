@@ -16,7 +16,7 @@ import (
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/cache"
 
-	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/pacer/kube/gate"
 	"github.com/pullpace/pace/test/e2e/stage"
 )
 

@@ -22,7 +22,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/pullpace/pace/release"
+	"github.com/pullpace/pace/cmd/release/artifacts"
 )
 
 const (
@@ -64,7 +64,7 @@ func (o options) run(ctx context.Context) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	here, err := release.Find(ctx)
+	here, err := artifacts.Find(ctx)
 	if err != nil {
 		return err
 	}

@@ -13,7 +13,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/pullpace/pace/release"
+	"github.com/pullpace/pace/cmd/release/artifacts"
 	"github.com/pullpace/pace/test/ground"
 )
 
@@ -48,7 +48,7 @@ func (p plugin) buildAt(ctx context.Context, commit string) error {
 	return p.build(ctx, source)
 }
 
-func (p plugin) build(ctx context.Context, source release.Tree) error {
+func (p plugin) build(ctx context.Context, source artifacts.Tree) error {
 	cmd := exec.CommandContext(ctx, "go", "build", "-o", string(p), "./cmd/kubectl-pace")
 	cmd.Dir = source.Root
 	cmd.Env = append(os.Environ(), "CGO_ENABLED=0")

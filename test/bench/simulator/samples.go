@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/pullpace/pace/release"
+	"github.com/pullpace/pace/cmd/release/artifacts"
 )
 
 // sample is an event in a cluster whose workloads stay the same at every size. Only the nodes differ, and so the pods of DaemonSets.
@@ -19,7 +19,7 @@ type sample struct {
 	arguments func(nodes int) command
 }
 
-func samples(source release.Tree) []sample {
+func samples(source artifacts.Tree) []sample {
 	// The shop's DaemonSet from Docker Hub is throttled on the new nodes for hours, while its other registry has no rate limit.
 	shop := func(nodes int) command {
 		dir := filepath.Join(source.Root, "docs", "samples", "shop")

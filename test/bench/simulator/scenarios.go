@@ -7,13 +7,13 @@ import (
 	"fmt"
 	"os"
 
-	"github.com/pullpace/pace/release"
+	"github.com/pullpace/pace/cmd/release/artifacts"
 )
 
 const scenarioNames = "scale-up, release, replacement, agents, shop, million or services"
 
 // printScenario prints a scenario, for example to profile it.
-func printScenario(ctx context.Context, p plugin, source release.Tree, name string, nodes int) error {
+func printScenario(ctx context.Context, p plugin, source artifacts.Tree, name string, nodes int) error {
 	if text, known := map[string]string{"million": million, "services": services}[name]; known {
 		_, err := fmt.Print(text)
 		return err

@@ -25,7 +25,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/pullpace/pace/release"
+	"github.com/pullpace/pace/cmd/release/artifacts"
 )
 
 const modulePath = "github.com/pullpace/pace"
@@ -39,7 +39,7 @@ type Builder struct {
 // New returns a builder for the repository of the working folder. It writes progress and messages
 // of the go command to log.
 func New(ctx context.Context, log io.Writer) (*Builder, error) {
-	tree, err := release.Find(ctx)
+	tree, err := artifacts.Find(ctx)
 	if err != nil {
 		return nil, err
 	}

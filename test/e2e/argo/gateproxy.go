@@ -20,10 +20,10 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/yaml"
 
-	"github.com/pullpace/pace/internal/kube/workload"
+	"github.com/pullpace/pace/cmd/release/artifacts"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
-	"github.com/pullpace/pace/release"
+	"github.com/pullpace/pace/pacer/kube/workload"
 	"github.com/pullpace/pace/test/e2e/stage"
 )
 
@@ -119,7 +119,7 @@ func (f *gateProxy) start(ctx context.Context, lab *stage.Lab) error {
 
 // readShipped reads a file of the integration that Pace ships.
 func readShipped(ctx context.Context, name string) (string, error) {
-	tree, err := release.Find(ctx)
+	tree, err := artifacts.Find(ctx)
 	if err != nil {
 		return "", err
 	}

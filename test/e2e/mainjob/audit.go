@@ -19,8 +19,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/kube/inspect"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/test/cluster/images"
 	"github.com/pullpace/pace/test/e2e/stage"

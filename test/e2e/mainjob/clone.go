@@ -17,7 +17,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/pullpace/pace/release"
+	"github.com/pullpace/pace/cmd/release/artifacts"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/e2e/suite"
 	"github.com/pullpace/pace/test/ground"
@@ -43,7 +43,7 @@ func fromAClone(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 func fromGoInstall(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	const module = "github.com/pullpace/pace"
 	return followInstallPage(ctx, s, r, func(clone string) (string, error) {
-		tree := release.Tree{Root: clone}
+		tree := artifacts.Tree{Root: clone}
 		env := []string{"GOBIN=" + filepath.Join(clone, "bin"), "GOPRIVATE=" + module, "GIT_ALLOW_PROTOCOL=file",
 			"GIT_CONFIG_COUNT=1", "GIT_CONFIG_KEY_0=url.file://" + clone + ".insteadOf", "GIT_CONFIG_VALUE_0=https://" + module}
 		return "--push " + ground.Infra, runLocally(ctx, env, "go", "install", module+"/cmd/kubectl-pace@"+tree.Commit(ctx).Revision)
@@ -58,14 +58,14 @@ func fromARelease(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 			return "", err
 		}
 		_, digest, _ := strings.Cut(image, "@")
-		here := release.Platform{OS: runtime.GOOS, Arch: runtime.GOARCH}
+		here := artifacts.Platform{OS: runtime.GOOS, Arch: runtime.GOARCH}
 		// In the working tree, all packages are compiled already.
-		tree, err := release.Find(ctx)
+		tree, err := artifacts.Find(ctx)
 		if err != nil {
 			return "", err
 		}
 		tree.KeepPaths = true
-		archive, err := tree.Plugin(ctx, here, release.Stamp{Version: nextVersion, Digest: digest}, time.Unix(0, 0))
+		archive, err := tree.Plugin(ctx, here, artifacts.Stamp{Version: nextVersion, Digest: digest}, time.Unix(0, 0))
 		bin, file := filepath.Join(clone, "bin"), filepath.Join(clone, "plugin.tar.gz")
 		if err := errors.Join(err, os.WriteFile(file, archive, 0o600), os.Mkdir(bin, 0o755)); err != nil {
 			return "", err

@@ -9,7 +9,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/pullpace/pace/internal/kube/estimate"
+	"github.com/pullpace/pace/pacer/kube/estimate"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/e2e/suite"

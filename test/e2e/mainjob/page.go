@@ -14,7 +14,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/pullpace/pace/release"
+	"github.com/pullpace/pace/cmd/release/artifacts"
 	"github.com/pullpace/pace/test/e2e/stage"
 )
 
@@ -94,7 +94,7 @@ type reader struct {
 const looksFor = 90 * time.Second
 
 func (r reader) follow(ctx context.Context) error {
-	tree, err := release.Find(ctx)
+	tree, err := artifacts.Find(ctx)
 	if err != nil {
 		return err
 	}

@@ -16,10 +16,10 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/yaml"
 
+	"github.com/pullpace/pace/cmd/release/artifacts"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
-	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/release"
+	"github.com/pullpace/pace/pacer/kube/gate"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/e2e/suite"
 	"github.com/pullpace/pace/test/ground"
@@ -136,7 +136,7 @@ func writeObjects(ctx context.Context, file string, objects []unstructured.Unstr
 
 // writeRecording writes a file below test/earlier.
 func writeRecording(ctx context.Context, file string, text []byte) error {
-	tree, err := release.Find(ctx)
+	tree, err := artifacts.Find(ctx)
 	if err != nil {
 		return err
 	}

@@ -15,7 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/pacer/kube/inspect"
 	"github.com/pullpace/pace/test/e2e/stage"
 )
 

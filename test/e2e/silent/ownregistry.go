@@ -10,8 +10,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/pullpace/pace/cmd/release/artifacts"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/release"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/e2e/suite"
 )
@@ -43,12 +43,12 @@ func ownRegistry(ctx context.Context, lab *stage.Lab, r *suite.Report) error {
 
 // pushPace stores the controller's image in the scene's registry, and returns its reference.
 func (s *scene) pushPace(ctx context.Context) (string, error) {
-	tree, err := release.Find(ctx)
+	tree, err := artifacts.Find(ctx)
 	if err != nil {
 		return "", err
 	}
 	tree.KeepPaths = true
-	image, err := tree.Image(ctx, release.Commit{Version: "dev", At: time.Unix(0, 0)}, release.Platform{OS: runtime.GOOS, Arch: runtime.GOARCH})
+	image, err := tree.Image(ctx, artifacts.Commit{Version: "dev", At: time.Unix(0, 0)}, artifacts.Platform{OS: runtime.GOOS, Arch: runtime.GOARCH})
 	if err != nil {
 		return "", err
 	}

@@ -19,7 +19,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/status"
+	"github.com/pullpace/pace/pacer/controller/status"
 )
 
 // CheckNamesHidden returns an error if a new ServiceAccount in another namespace finds the stage's held app in Pace's objects or at

@@ -23,7 +23,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
-	"github.com/pullpace/pace/internal/kube/workload"
+	"github.com/pullpace/pace/pacer/kube/workload"
 	"github.com/pullpace/pace/plugin"
 	"github.com/pullpace/pace/plugin/cluster"
 )

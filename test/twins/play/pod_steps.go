@@ -18,8 +18,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/pullpace/pace/internal/kube/inspect"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/kube/inspect"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/twins/history"
 )

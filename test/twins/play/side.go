@@ -19,7 +19,7 @@ import (
 	"k8s.io/client-go/tools/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/pacer/kube/inspect"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/registry"
 	"github.com/pullpace/pace/test/twins/history"

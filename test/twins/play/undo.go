@@ -12,7 +12,7 @@ import (
 	"k8s.io/kubectl/pkg/polymorphichelpers"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/pacer/kube/gate"
 	"github.com/pullpace/pace/test/twins/history"
 )
 

@@ -9,7 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/pullpace/pace/internal/pullpod"
+	"github.com/pullpace/pace/pacer/kube/pullpod"
 )
 
 // A Program is what a container runs. It returns the exit code.

@@ -11,7 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
 
-	"github.com/pullpace/pace/internal/kube/inspect"
+	"github.com/pullpace/pace/pacer/kube/inspect"
 )
 
 const (

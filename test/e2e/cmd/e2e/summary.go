@@ -14,7 +14,7 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"github.com/pullpace/pace/release"
+	"github.com/pullpace/pace/cmd/release/artifacts"
 	"github.com/pullpace/pace/test/e2e/suite"
 )
 
@@ -38,7 +38,7 @@ func printSummary(out io.Writer, summary suite.Summary) {
 const timingsFile = "test/e2e/timings.txt"
 
 func timingsPath(ctx context.Context) (string, error) {
-	tree, err := release.Find(ctx)
+	tree, err := artifacts.Find(ctx)
 	return filepath.Join(tree.Root, timingsFile), err
 }
 
