@@ -32,7 +32,7 @@ import (
 func (t Tree) materials(ctx context.Context, c Commit) ([]byte, error) {
 	modules := sets.New("std@" + runtime.Version())
 	for _, p := range pluginPlatforms() { // they include those of the image
-		out, err := t.goCommand(ctx, p, "list", "-deps", "-f", "{{with .Module}}{{if .Version}}{{.Path}}@{{.Version}}{{end}}{{end}}", "./cmd/...").Output()
+		out, err := t.goCommand(ctx, p, "list", "-deps", "-f", "{{with .Module}}{{if .Version}}{{.Path}}@{{.Version}}{{end}}{{end}}", "./cmd/kubectl-pace", "./cmd/pacer").Output()
 		if err != nil {
 			return nil, fmt.Errorf("listing the modules for %s: %w", p, err)
 		}
