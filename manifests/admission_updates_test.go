@@ -115,7 +115,7 @@ func label[T client.Object](key string) func(T) {
 func podUpdates() map[string]update {
 	type pod = *corev1.Pod
 	place := func(p pod) {
-		gate.Release(p, gate.Letting{Mark: released(), Hostnames: []string{"n1", "n2"}, First: true, Wave: "1"})
+		gate.Release(p, gate.ReleaseOptions{Mark: released(), Hostnames: []string{"n1", "n2"}, First: true, Wave: "1"})
 	}
 	plain := func(p pod) {
 		gate.Clean(p)
@@ -132,7 +132,7 @@ func podUpdates() map[string]update {
 	nominate := func(p pod) { gate.Nominate(p, "n1") }
 	requestNode := func(p pod) { gate.RequestNode(p, true, shop.Start) }
 	lastCondition := func(p pod) *corev1.PodCondition { return &p.Status.Conditions[len(p.Status.Conditions)-1] }
-	costs := func(p pod) { gate.Release(p, gate.Letting{DeletionCost: -1}) }
+	costs := func(p pod) { gate.Release(p, gate.ReleaseOptions{DeletionCost: -1}) }
 	inKubeSystem := func(p pod) { p.Namespace = metav1.NamespaceSystem }
 	return map[string]update{
 		"pod released":                      change(bothAnywhere, shop.Pod(0), lift),
@@ -197,7 +197,7 @@ func deploymentUpdates() map[string]update {
 	ask := func(over gate.Over) func(deployment) {
 		return func(d deployment) { gate.Ask(d, over, new(int32(900))) }
 	}
-	obey := func(d deployment) { gate.Obey(d) }
+	obey := func(d deployment) { gate.ApplyRequest(d) }
 	pause := func(d deployment) { d.Spec.Paused = true }
 	copied := annotate[replicaSet](v1alpha1.AnnotationSaved)
 	return map[string]update{
@@ -209,8 +209,8 @@ func deploymentUpdates() map[string]update {
 		"Deployment without label asked":     change(controllerAnywhere, shop.HeldDeployment(func(d deployment) { d.Labels = nil }), ask(gate.OverAll)),
 		"strategy restored":                  change(controllerAnywhere, shop.HeldDeployment(), ask(gate.OverStrategy), obey),
 		"pause ended":                        change(controllerAnywhere, shop.PausedDeployment(), ask(gate.OverPause), obey),
-		"hold of a Deployment requested":     change(controllerOptedIn, shop.Deployment(), gate.AskToImpose),
-		"Deployment held":                    change(controllerOptedIn, shop.Deployment(), gate.AskToImpose, obey),
+		"hold of a Deployment requested":     change(controllerOptedIn, shop.Deployment(), gate.RequestOverride),
+		"Deployment held":                    change(controllerOptedIn, shop.Deployment(), gate.RequestOverride, obey),
 		"deadline of a Deployment":           change(controllerOptedIn, shop.Deployment(), shop.Deadline(900)),
 		"Deployment paused":                  change(nobody, shop.HeldDeployment(), pause),
 		"pause of a user ended":              change(nobody, shop.Deployment(pause), func(d deployment) { d.Spec.Paused = false }),
@@ -245,7 +245,7 @@ func nodeUpdates() map[string]update {
 		"node released":                  change(bothAnywhere, joined(hold), lift),
 		"node that came with the taint":  change(bothAnywhere, joined(taint(v1alpha1.Taint, corev1.TaintEffectNoSchedule)), lift),
 		"node held":                      change(controllerAnywhere, joined(), hold, annotate[node](v1alpha1.AnnotationHoldReason)),
-		"node released without a hold":   change(controllerAnywhere, joined(), func(n node) { gate.LetNode(n, released()) }),
+		"node released without a hold":   change(controllerAnywhere, joined(), func(n node) { gate.ReleaseNode(n, released()) }),
 		"node explained":                 changeStatus(controllerAnywhere, joined(), explain),
 		"node emptied":                   change(nobody, joined(), taint(v1alpha1.Taint, corev1.TaintEffectNoExecute)),
 		"foreign taint added":            change(nobody, joined(), taint("example.com/other", corev1.TaintEffectNoSchedule)),

@@ -243,7 +243,7 @@ func (u *poolUpgrade) affordable(ctx context.Context, now *drain.Cluster) (nodes
 		return 0, err.Error()
 	}
 	controller, err := cluster.ControllerOf(ctx, u.cluster.Client)
-	if in.Turning = controller.Alive(in.Now); err != nil || !in.Turning {
+	if in.ControllerRuns = controller.Alive(in.Now); err != nil || !in.ControllerRuns {
 		return 0, "Pace's controller is not running, so the remaining quota is unknown"
 	}
 	nodes = *estimate.QuoteNodes(in).Allowed

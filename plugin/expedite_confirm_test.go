@@ -28,7 +28,7 @@ func withObedientController(hooks interceptor.Funcs) interceptor.Funcs {
 		if err := errors.Join(c.Patch(ctx, obj, p, opts...), c.Get(ctx, client.ObjectKey{Namespace: "shop", Name: "api-1"}, &pod)); err != nil {
 			return err
 		}
-		gate.Release(&pod, gate.Letting{Mark: v1alpha1.ReleaseMark{Time: now, Reason: "Override"}})
+		gate.Release(&pod, gate.ReleaseOptions{Mark: v1alpha1.ReleaseMark{Time: now, Reason: "Override"}})
 		return c.Update(ctx, &pod)
 	}
 	return hooks

@@ -96,7 +96,7 @@ func quoteFor(ctx context.Context, plain client.Client, pod *corev1.Pod, ask v1a
 	terms := rules.Terms(priced)
 	quote := estimate.Quote(estimate.ToQuote{
 		ToPrice: estimate.ToPrice{Namespace: ns, Template: template, Replicas: int(ask.Pods), EachNode: priced.EachNode, Fleet: estimate.FleetOf(nodes.Items, pods.Items), Rules: rules},
-		Budgets: budgets.Items, Manifests: manifestCount, Class: terms.Class, Now: now, Turning: true,
+		Budgets: budgets.Items, Manifests: manifestCount, Class: terms.Class, Now: now, ControllerRuns: true,
 	})
 	quote.NotHeld, quote.MaxGated, quote.DeleteFirst = string(terms.Reason), int32(terms.MaxGated), string(terms.DeleteFirst)
 	quote.Gated = int32(len(pods.Items))

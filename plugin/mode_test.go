@@ -190,7 +190,7 @@ func TestModeShadowWaitsForTheReleases(t *testing.T) {
 	releaseAt := h.clock.Add(5 * time.Second)
 	h.meanwhile = func() {
 		if h.clock.Equal(releaseAt) {
-			gate.Release(pod, gate.Letting{})
+			gate.Release(pod, gate.ReleaseOptions{})
 			h.update(pod)
 		}
 	}

@@ -169,8 +169,8 @@ func (o *replayOptions) decideAgain(file string, text []byte) error {
 }
 
 // limitRules tells from the readings of each account how its registry counts, as in a sliding window.
-func limitRules(readings []engine.CheckedReading) []view.ReplayLimit {
-	byAccount := map[core.AccountID][]engine.CheckedReading{}
+func limitRules(readings []engine.CheckedProbe) []view.ReplayLimit {
+	byAccount := map[core.AccountID][]engine.CheckedProbe{}
 	for _, r := range readings {
 		byAccount[r.Account] = append(byAccount[r.Account], r)
 	}

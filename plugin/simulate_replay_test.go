@@ -87,7 +87,7 @@ func readings(t *testing.T) string {
 		left := min(100, 70+int64((since-time.Minute)/(216*time.Second)))
 		obs := quota.Observation{SentAt: now.Add(since), Status: 200, Header: quota.Header{
 			Limit: 100, HasLimit: true, Remaining: core.Units(left), HasRemaining: true, Window: 6 * time.Hour}}
-		see(now.Add(since), engine.Event{Reading: &engine.Reading{Account: "docker.io/anonymous", Observation: obs}})
+		see(now.Add(since), engine.Event{ProbeResult: &engine.ProbeResult{Account: "docker.io/anonymous", Observation: obs}})
 	}
 	answer, err := json.Marshal(e.Decide(now.Add(13 * time.Minute)))
 	if err != nil {

@@ -297,7 +297,7 @@ func TestUninstallLeavesHeldPodsToAControllerThatWorks(t *testing.T) {
 				if err := c.Get(ctx, client.ObjectKeyFromObject(pod), pod); err != nil {
 					return err
 				}
-				gate.Release(pod, gate.Letting{Mark: v1alpha1.ReleaseMark{Decision: "d", Time: now, Reason: "Budget"}})
+				gate.Release(pod, gate.ReleaseOptions{Mark: v1alpha1.ReleaseMark{Decision: "d", Time: now, Reason: "Budget"}})
 				if err := c.Update(ctx, pod); err != nil {
 					return err
 				}

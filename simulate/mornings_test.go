@@ -94,7 +94,7 @@ func TestWhatIsWorseOnAMorningIsSaid(t *testing.T) {
 }
 
 // Three services grow at once and lack room, far from the limit. Their pods pass a gate, so each is later by one turn
-// (engine.TurnDebounce). The same pods must wait for new nodes as without Pace: else their startups of 2 to 60 s show.
+// (engine.CycleDebounce). The same pods must wait for new nodes as without Pace: else their startups of 2 to 60 s show.
 func TestWhereNothingIsShortTheSamePodsWaitForNodes(t *testing.T) {
 	t.Parallel()
 	r := run(t, decoded(t, `

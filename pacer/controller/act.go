@@ -26,25 +26,25 @@ import (
 	"github.com/pullpace/pace/pacer/wording"
 )
 
-// patchesInFlight is how many objects a turn patches at the same time.
+// patchesInFlight is how many objects a cycle patches at the same time.
 const patchesInFlight = 8
 
-// release carries out the releases of a decision and returns how many pods started. It writes the books before it releases
-// anything: after a crash in between, pods wait longer, and the limit is not overspent.
-func (t *turn) release(ctx context.Context, d engine.Decision) (int, error) {
-	excess := t.nodes.hold(ctx, d)
-	t.nodes.tidy(ctx, d)
-	starts := t.releaser.choose(d, excess)
+// release carries out the releases of a decision, and returns how many pods started. It first stores the reserved quota in the
+// PullBudgets. After a crash in between, pods wait longer, but the rate limit is not exceeded.
+func (cy *cycle) release(ctx context.Context, d engine.Decision) (int, error) {
+	excess := cy.nodes.hold(ctx, d)
+	cy.nodes.removeStaleMarks(ctx, d)
+	starts := cy.releaser.choose(d, excess)
 	if len(starts) == 0 {
 		return 0, nil
 	}
-	now := t.clock.Now()
-	t.releaser.book(now, d, starts)
-	if err := t.books.Write(ctx, now, t.summary(d), true); err != nil {
-		t.releaser.cancel(starts, err)
+	now := cy.clock.Now()
+	cy.releaser.book(now, d, starts)
+	if err := cy.books.Write(ctx, now, cy.summary(d), true); err != nil {
+		cy.releaser.cancel(starts, err)
 		return 0, fmt.Errorf("booking %d releases: %w", len(starts), err)
 	}
-	return t.releaser.release(ctx, starts), nil
+	return cy.releaser.release(ctx, starts), nil
 }
 
 // releaser releases what a decision lets start: pods that wait at their gate, new nodes with our taint, steps of Argo Rollouts, and
@@ -52,22 +52,22 @@ func (t *turn) release(ctx context.Context, d engine.Decision) (int, error) {
 type releaser struct {
 	clock     clock.PassiveClock
 	writer    *writer
-	writes    *engine.Writes // how many releases a turn can write in time
+	writes    *engine.Writes // how many releases a cycle can write in time
 	engines   *engines
 	restorer  *restorer
 	explainer *status.Explainer
 	announcer *announcer
 	metrics   *metrics.Metrics
-	wake      func() // asks for another turn soon
+	wake      func() // asks for another cycle soon
 
 	writing     *releaseWrites
-	rights      *rights
+	permissions *permissions
 	suspensions *suspensions
-	// unseenMarks has the pods that were just marked or unmarked, with the outdated version that the cache still has.
-	unseenMarks map[core.PodID]string
+	// uncachedMarks has the pods that were just marked or unmarked, with the outdated version that the cache still has.
+	uncachedMarks map[core.PodID]string
 }
 
-// start is one pod, node or step of a Rollout that starts in this turn.
+// start is one pod, node or step of a Rollout that starts in this cycle.
 type start struct {
 	// object gets the Event. For a step it is the Rollout.
 	object client.Object
@@ -75,8 +75,8 @@ type start struct {
 	// ids are the pods that the engine knows it by. A step has one for each pod that it will make.
 	ids     []core.PodID
 	release engine.Release
-	letting gate.Letting
-	// together counts the pods of its group that start for the same reason, in this turn or the next ones.
+	options gate.ReleaseOptions
+	// together counts the pods of its group that start for the same reason, in this cycle or the next ones.
 	together int
 	// preview is the replacement that the stand-in of a held deletion pulls for.
 	preview ruleset.Preview
@@ -89,8 +89,8 @@ type start struct {
 	err          error
 }
 
-// choose returns what starts in this turn: everything that nobody may hold any more, excess nodes, and what the
-// decision releases. If that is more than the API server can take in time, the rest starts in the next turns.
+// choose returns what starts in this cycle: every hold that no policy allows any more, excess nodes, and what the
+// decision releases. If that is more than the API server can take in time, the rest starts in the next cycles.
 func (r *releaser) choose(d engine.Decision, excess []tracking.NodeRelease) []*start {
 	tracker, limit := r.engines.tracker, r.writes.Bound(math.MaxInt)
 	var starts []*start
@@ -107,10 +107,10 @@ func (r *releaser) choose(d engine.Decision, excess []tracking.NodeRelease) []*s
 		for _, id := range s.ids {
 			chosen[id] = true
 		}
-		s.letting.Mark = releaseMark(d, s.release, sharing)
+		s.options.Mark = releaseMark(d, s.release, sharing)
 		s.preview = tracker.PreviewFor(id)
 		s.testsQuota = testsQuota(d, s.release)
-		s.reservesOnly = !r.rights.deletePods || s.release.ReservesOnly && !tracker.NeedsProof(id)
+		s.reservesOnly = !r.permissions.deletePods || s.release.ReservesOnly && !tracker.NeedsProof(id)
 		starts = append(starts, &s)
 	}
 	for _, freed := range append(tracker.FreedNodes(), excess...) {
@@ -128,15 +128,15 @@ func (r *releaser) choose(d engine.Decision, excess []tracking.NodeRelease) []*s
 	for _, release := range d.Releases {
 		together[groupReason{release.Group, release.Reason}] += release.Count
 	}
-	podsOf := tracker.Choosing(d, chosen)
+	podsOf := tracker.PodChooser(d, chosen)
 	for _, release := range d.Releases {
 		if len(starts) >= limit {
 			break
 		}
-		letting := r.destination(release)
+		options := r.destination(release)
 		for i, pod := range podsOf(release) {
-			letting.DeletionCost = release.DeletionCost(i)
-			add(inspect.PodID(pod), start{object: pod, release: release, letting: letting, together: together[groupReason{release.Group, release.Reason}]})
+			options.DeletionCost = release.DeletionCost(i)
+			add(inspect.PodID(pod), start{object: pod, release: release, options: options, together: together[groupReason{release.Group, release.Reason}]})
 		}
 	}
 	// Where holds are suspended, new pods pull without waiting, and would keep using the quota that held pods wait for.
@@ -155,11 +155,11 @@ type groupReason struct {
 }
 
 // destination returns where the pods of a release go.
-func (r *releaser) destination(release engine.Release) gate.Letting {
+func (r *releaser) destination(release engine.Release) gate.ReleaseOptions {
 	tracker := r.engines.tracker
 	best := tracker.Hostnames([]core.NodeID{release.Node})
 	others := slices.DeleteFunc(slices.Clone(release.Nodes), func(node core.NodeID) bool { return node == release.Node })
-	return gate.Letting{Hostnames: append(best, tracker.Hostnames(others)...), First: len(best) > 0, Node: string(release.Node), Only: release.Only}
+	return gate.ReleaseOptions{Hostnames: append(best, tracker.Hostnames(others)...), First: len(best) > 0, Node: string(release.Node), Nominate: release.Nominate}
 }
 
 // releaseMark returns the mark for one of the pods that share a release. Each bears its part of the cost,
@@ -183,7 +183,7 @@ func (r *releaser) book(now time.Time, d engine.Decision, starts []*start) {
 	}
 }
 
-// cancel gives up releases that could not be written into the books.
+// cancel gives up releases that could not be stored in the PullBudgets.
 func (r *releaser) cancel(starts []*start, err error) {
 	for _, s := range starts {
 		r.takeBack(s, true)
@@ -191,8 +191,8 @@ func (r *releaser) cancel(starts []*start, err error) {
 	}
 }
 
-// release takes the holds off and returns how many pods started. If the API server is too slow for all of them,
-// the next turn decides on the rest again.
+// release ends the holds, and returns how many pods started. If the API server is too slow for all of them,
+// the next cycle decides on the rest again.
 func (r *releaser) release(ctx context.Context, starts []*start) int {
 	began := r.clock.Now()
 	deadline := began.Add(r.writes.Within())
@@ -205,21 +205,21 @@ func (r *releaser) release(ctx context.Context, starts []*start) int {
 	return r.finish(ctx, written)
 }
 
-// write takes one hold off. A step needs no write: it gets the answer when it asks next.
+// write ends one hold. A step needs no write, because it gets the answer to its next request.
 func (r *releaser) write(ctx context.Context, s *start) error {
 	switch object := s.object.(type) {
 	case *corev1.Pod:
 		if inspect.IsStandIn(object) {
 			return r.pullFirst(ctx, s, object)
 		}
-		return r.writer.releasePod(ctx, object, s.letting)
+		return r.writer.releasePod(ctx, object, s.options)
 	case *corev1.Node:
-		return r.writer.releaseNode(ctx, object, s.letting.Mark)
+		return r.writer.releaseNode(ctx, object, s.options.Mark)
 	}
 	return nil
 }
 
-// finish tells people and the engine what became of the releases, and returns how many pods started.
+// finish reports the outcome of the releases in Events and to the engine, and returns how many pods started.
 func (r *releaser) finish(ctx context.Context, starts []*start) int {
 	started := 0
 	decisions := log.FromContext(ctx).V(decisionVerbosity)
@@ -241,7 +241,7 @@ func (r *releaser) finish(ctx context.Context, starts []*start) int {
 		case s.err == nil && s.pullsFirst():
 			started++
 			logRelease(decisions, s)
-			r.engines.observe(r.clock.Now(), r.engines.tracker.PullsFirstAs(r.clock.Now(), s.ids[0], s.created)...)
+			r.engines.observe(r.clock.Now(), r.engines.tracker.PrePullCreated(r.clock.Now(), s.ids[0], s.created)...)
 		case s.err == nil:
 			started += len(s.ids)
 			logRelease(decisions, s)
@@ -277,7 +277,7 @@ func (r *releaser) noteStarted(s *start) {
 		return
 	}
 	now := r.clock.Now()
-	r.engines.observe(now, r.engines.tracker.StepGoes(now, s.step, s.letting.Mark)...)
+	r.engines.observe(now, r.engines.tracker.StepReleased(now, s.step, s.options.Mark)...)
 }
 
 // noteRefused takes a release back that could not be written. The first of a group gives the reason that all
@@ -302,7 +302,7 @@ func (r *releaser) noteRefused(ctx context.Context, s *start, refusedInGroup int
 // reasonPlacementRefused is the reason of the Event that says that Pace may not choose the node of a pod.
 const reasonPlacementRefused core.Reason = "PlacementRefused"
 
-// notePlacementRefused has the next turn decide on a group again, without the means that the API server refused.
+// notePlacementRefused has the next cycle decide on a group again, without the means that the API server refused.
 func (r *releaser) notePlacementRefused(ctx context.Context, s *start, refusal *placementRefusedError) {
 	r.engines.observe(r.clock.Now(), r.engines.tracker.PlacementRefused(s.release.Group, refusal.nomination)...)
 	r.wake()
@@ -314,7 +314,7 @@ func (r *releaser) notePlacementRefused(ctx context.Context, s *start, refusal *
 	r.announcer.say(s.object, corev1.EventTypeWarning, reasonPlacementRefused, wording.Event(text+refusal.Error()))
 }
 
-// takeBack returns the units of a release that was not written: refused, or not tried for want of time.
+// takeBack returns the units of a release that the API server rejected, or for which the cycle had no time.
 func (r *releaser) takeBack(s *start, refused bool) {
 	r.markStarting(s, false)
 	for _, id := range s.ids {
@@ -329,10 +329,10 @@ func (r *releaser) takeBack(s *start, refused bool) {
 // markStarting notes whether a release is under way, so that nothing is released twice.
 func (r *releaser) markStarting(s *start, underWay bool) {
 	if node, isNode := s.object.(*corev1.Node); isNode {
-		r.engines.tracker.LeavingNode(node, underWay)
+		r.engines.tracker.MarkNodeReleasing(node, underWay)
 		return
 	}
 	for _, id := range s.ids {
-		r.engines.tracker.Leaving(id, underWay)
+		r.engines.tracker.MarkReleasing(id, underWay)
 	}
 }

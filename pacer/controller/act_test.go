@@ -32,7 +32,7 @@ import (
 
 // webGroup returns the group of the pods of Deployment web.
 func webGroup(b *bench) (id core.GroupID) {
-	for _, ev := range b.turn.objects.tracker.World().Events {
+	for _, ev := range b.cycle.objects.tracker.World().Events {
 		if ev.Group != nil && ev.Group.Workload == "Deployment/shop/web" {
 			id = ev.Group.ID
 		}
@@ -52,10 +52,10 @@ func TestPodsGoWhereAPlaceIsKeptForThem(t *testing.T) {
 	id := webGroup(b)
 	d := engine.Decision{ID: "d", At: shop.Start, Releases: []engine.Release{
 		{Group: id, Count: 3, Reason: core.Budget, Node: "n1", Nodes: []core.NodeID{"n2", "n1"}},
-		{Group: id, Count: 3, Reason: core.Budget, Node: "n2", Nodes: []core.NodeID{"n2"}, Only: true},
+		{Group: id, Count: 3, Reason: core.Budget, Node: "n2", Nodes: []core.NodeID{"n2"}, Nominate: true},
 		{Group: id, Count: 1, Reason: core.Budget, Nodes: []core.NodeID{"n3"}},
 	}}
-	if went, err := b.turn.release(t.Context(), d); err != nil || went != 7 {
+	if went, err := b.cycle.release(t.Context(), d); err != nil || went != 7 {
 		t.Fatalf("%d pods went, %v; want 7", went, err)
 	}
 	got := map[string]int{}
@@ -176,7 +176,7 @@ func TestPodsFollowTheirImageWhenQuotaIsShort(t *testing.T) {
 	}
 }
 
-// A database lost its node, and no pulls are left. Its pod starts with the next turn, and prefers the node that has
+// A database lost its node, and no pulls are left. Its pod starts with the next cycle, and prefers the node that has
 // its image.
 func TestAPodOfAStatefulSetGoesWhereItsImageIs(t *testing.T) {
 	t.Parallel()
@@ -265,7 +265,7 @@ func TestEveryPodThatRestsSaysWhatTheApiServerSaid(t *testing.T) {
 				objects = append(objects, shop.Pod(i))
 			}
 			b := makeBench(t, refuse, objects...)
-			b.takeTurns(2)
+			b.runCycles(2)
 			if err := b.client.Create(t.Context(), shop.Pod(tried)); err != nil {
 				t.Fatal(err)
 			}
@@ -318,7 +318,7 @@ func TestAStepSaysWhyItCouldNotBeBooked(t *testing.T) {
 // heldConditions returns the condition of each pod that says why it is held.
 func (b *bench) heldConditions() map[string]corev1.PodCondition {
 	b.t.Helper()
-	b.turn.explainer.Flush(b.t.Context())
+	b.cycle.explainer.Flush(b.t.Context())
 	said := map[string]corev1.PodCondition{}
 	for _, o := range b.list(&corev1.Pod{}) {
 		for _, c := range o.(*corev1.Pod).Status.Conditions {
@@ -330,9 +330,9 @@ func (b *bench) heldConditions() map[string]corev1.PodCondition {
 	return said
 }
 
-// The API server takes 10 s for each release. A turn begins no more after the first ones, the next turn follows at once, and in the
+// The API server takes 10 s for each release. A cycle begins no more after the first ones, the next cycle follows at once, and in the
 // end all pods start.
-func TestWhatATurnDoesNotWriteIsForTheNext(t *testing.T) {
+func TestWhatACycleDoesNotWriteIsForTheNext(t *testing.T) {
 	t.Parallel()
 	var clk *clocktesting.FakeClock
 	slow := interceptor.Funcs{Patch: func(ctx context.Context, c client.WithWatch, o client.Object, p client.Patch, opts ...client.PatchOption) error {
@@ -356,12 +356,12 @@ func TestWhatATurnDoesNotWriteIsForTheNext(t *testing.T) {
 		if went := held - now; went < 1 || went > patchesInFlight {
 			t.Fatalf("%d of %d pods went in a turn, want 1 to %d", went, held, patchesInFlight)
 		}
-		if b.turn.behind != (now > 0) {
-			t.Fatalf("with %d pods left that may start, the next turn starts at once: %t", now, b.turn.behind)
+		if b.cycle.behind != (now > 0) {
+			t.Fatalf("with %d pods left that may start, the next turn starts at once: %t", now, b.cycle.behind)
 		}
 		held = now
 	}
-	if got := b.turn.releaser.writes.Bound(len(all)); got != 16 {
+	if got := b.cycle.releaser.writes.Bound(len(all)); got != 16 {
 		t.Errorf("%d writes at most, want as few as ever", got)
 	}
 }
@@ -372,14 +372,14 @@ func TestAReplacedHeldPodIsExplained(t *testing.T) {
 	b := fiveOfEight(t)
 	b.mustTake(settled)
 	b.mustTake(time.Second)
-	b.turn.explainer.Flush(t.Context())
+	b.cycle.explainer.Flush(t.Context())
 	gone := b.pod(7)
 	if err := b.client.Delete(t.Context(), gone); err != nil {
 		t.Fatal(err)
 	}
-	b.turn.feed.put(gone, true)
+	b.cycle.feed.put(gone, true)
 	b.createPods(shop.Pod(8))
-	b.mustTake(engine.TurnIdle)
+	b.mustTake(engine.CycleIdle)
 	if got := b.heldConditions()[shop.Pod(8).Name].Reason; got != string(core.WaitingForBudget) {
 		t.Errorf("the new pod has the Reason %q, want WaitingForBudget", got)
 	}

@@ -8,21 +8,21 @@ import (
 	"github.com/pullpace/pace/pacer/core/engine"
 )
 
-// actor carries out the decision of one turn in the cluster. It implements intake.Actor.
+// actor carries out the decision of one cycle in the cluster. It implements intake.Actor.
 type actor struct {
-	ctx  context.Context
-	turn *turn
+	ctx   context.Context
+	cycle *cycle
 
 	released  int               // how many pods started
 	evictions []engine.Eviction // booked, and not requested yet
 	err       error
 }
 
-func (a *actor) Observe(event engine.Event) { a.turn.engines.observe(a.turn.clock.Now(), event) }
+func (a *actor) Observe(event engine.Event) { a.cycle.engines.observe(a.cycle.clock.Now(), event) }
 
 func (a *actor) Release(d engine.Decision) {
-	a.released, a.err = a.turn.release(a.ctx, d)
-	a.turn.releaser.requestNodes(a.ctx, d)
+	a.released, a.err = a.cycle.release(a.ctx, d)
+	a.cycle.releaser.requestNodes(a.ctx, d)
 }
 
 func (a *actor) Evict(eviction engine.Eviction) { a.evictions = append(a.evictions, eviction) }
@@ -33,8 +33,8 @@ func (a *actor) startEvictions(d engine.Decision) {
 	if len(a.evictions) == 0 {
 		return
 	}
-	t := a.turn
-	if err := t.books.Write(a.ctx, t.clock.Now(), t.summary(d), true); err != nil {
+	cy := a.cycle
+	if err := cy.books.Write(a.ctx, cy.clock.Now(), cy.summary(d), true); err != nil {
 		for _, eviction := range a.evictions {
 			a.Observe(engine.Event{NotEvicted: &engine.NotEvicted{Pod: eviction.Pod}})
 		}
@@ -42,8 +42,8 @@ func (a *actor) startEvictions(d engine.Decision) {
 		return
 	}
 	for _, eviction := range a.evictions {
-		if pod := t.objects.tracker.PodObject(eviction.Pod); pod != nil {
-			t.evictor.start(a.ctx, pod, eviction)
+		if pod := cy.objects.tracker.PodObject(eviction.Pod); pod != nil {
+			cy.evictor.start(a.ctx, pod, eviction)
 		}
 	}
 }

@@ -22,8 +22,8 @@ import (
 	"github.com/pullpace/pace/pacer/wording"
 )
 
-// crowdFor is how long a workload keeps speaking for its pods after a crowd of them started. One turn
-// releases only so many pods; the rest of the crowd starts in the next turns.
+// crowdFor is how long a workload keeps speaking for its pods after a crowd of them started. One cycle
+// releases only so many pods; the rest of the crowd starts in the next cycles.
 const crowdFor = time.Minute
 
 // announcer tells people in Events what starts. A few pods get an Event each. For a crowd, which is more than
@@ -110,7 +110,7 @@ func (s *start) crowd() crowd {
 }
 
 // announceCrowds tells each workload whose pods start as a crowd, and returns those crowds. Six pods are a crowd even
-// if only five of them start in this turn, and so are pods that start within crowdFor of a crowd.
+// if only five of them start in this cycle, and so are pods that start within crowdFor of a crowd.
 func (a *announcer) announceCrowds(ctx context.Context, now time.Time, starts []*start) map[crowd][]*start {
 	crowds, sizes := map[crowd][]*start{}, map[crowd]int{}
 	for _, s := range starts {

@@ -36,8 +36,8 @@ func TestACrowdHasOneEvent(t *testing.T) {
 				objects = append(objects, shop.Pod(i), shop.Node(string(rune('a'+i))))
 			}
 			b := makeBench(t, interceptor.Funcs{}, objects...)
-			b.takeTurns(2)
-			b.turn.explainer.Flush(t.Context())
+			b.runCycles(2)
+			b.cycle.explainer.Flush(t.Context())
 			got := map[string]int{}
 			for _, e := range b.newEvents() {
 				for _, begins := range []string{"Normal Budget starts", "Normal Budget released 6 pods", "Normal WaitingForBudget waits: "} {
@@ -57,7 +57,7 @@ func TestACrowdHasOneEvent(t *testing.T) {
 	}
 }
 
-// A turn can release only a few pods of a crowd. The rest still counts as part of the crowd.
+// A cycle can release only a few pods of a crowd. The rest still counts as part of the crowd.
 func TestAWorkloadIsToldOnceHoweverItsPodsAreCut(t *testing.T) {
 	t.Parallel()
 	web := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web", UID: "web"}}
@@ -65,11 +65,11 @@ func TestAWorkloadIsToldOnceHoweverItsPodsAreCut(t *testing.T) {
 	for i := range 18 {
 		objects = append(objects, shop.Pod(i))
 	}
-	for limit, turns := range map[int]int{3: 6, 16: 2} {
+	for limit, cycles := range map[int]int{3: 6, 16: 2} {
 		b := makeBench(t, interceptor.Funcs{}, objects...)
-		for range turns {
-			b.turn.releaser.writes.Most = limit
-			b.takeTurns(1)
+		for range cycles {
+			b.cycle.releaser.writes.Most = limit
+			b.runCycles(1)
 		}
 		var each, together int
 		for _, e := range b.newEvents() {

@@ -83,7 +83,7 @@ func (w *autoscalerWatch) status() inspect.AutoscalerStatus {
 	return *w.last
 }
 
-// readIfDue reads the status if its interval has passed, and wakes the turn if it changed. A failed read changes nothing.
+// readIfDue reads the status if its interval has passed, and wakes the cycle if it changed. A failed read changes nothing.
 func (w *autoscalerWatch) readIfDue(ctx context.Context) {
 	if !w.beginRead() {
 		return

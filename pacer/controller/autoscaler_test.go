@@ -26,7 +26,7 @@ func autoscalerConfigMap() *corev1.ConfigMap {
 func (b *bench) poll(d time.Duration) {
 	for range d / autoscalerTick {
 		b.clock.Step(autoscalerTick)
-		b.turn.autoscaler.readIfDue(b.t.Context())
+		b.cycle.autoscaler.readIfDue(b.t.Context())
 	}
 }
 
@@ -40,18 +40,18 @@ func TestTheAutoscalerStatusIsReadOftenOnlyWhilePodsWaitForNodes(t *testing.T) {
 			objects = append(objects, unschedulable)
 		}
 		b := makeBench(t, interceptor.Funcs{}, objects...)
-		if _, err := b.turn.take(t.Context()); err != nil {
+		if _, err := b.cycle.run(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 		if err := b.client.Create(t.Context(), autoscalerConfigMap()); err != nil {
 			t.Fatal(err)
 		}
 		b.poll(5 * time.Second)
-		if got := b.turn.autoscaler.status().Runs; got != waits {
+		if got := b.cycle.autoscaler.status().Runs; got != waits {
 			t.Errorf("a pod waits: %v; the status is seen within 5 s: %v", waits, got)
 		}
 		b.poll(autoscalerIdleInterval)
-		if !b.turn.autoscaler.status().Runs {
+		if !b.cycle.autoscaler.status().Runs {
 			t.Errorf("a pod waits: %v; the status is never seen", waits)
 		}
 	}
@@ -82,12 +82,12 @@ func TestTheAutoscalerIsFoundOutsideKubeSystemButCannotBeForged(t *testing.T) {
 			return nil
 		}}, objects...)
 		for range 4 { // 11 accounts take three reads
-			if _, err := b.turn.take(t.Context()); err != nil {
+			if _, err := b.cycle.run(t.Context()); err != nil {
 				t.Fatal(err)
 			}
 			b.poll(autoscalerIdleInterval)
 		}
-		if got := b.turn.autoscaler.status(); got.Namespace != trusted || got.Runs != (trusted != "") {
+		if got := b.cycle.autoscaler.status(); got.Namespace != trusted || got.Runs != (trusted != "") {
 			t.Errorf("the controller has the status %+v, want that in %q", got, trusted)
 		}
 		if got, err := inspect.ReadAutoscalerStatus(t.Context(), b.client); err != nil || got.Namespace != trusted {
@@ -107,12 +107,12 @@ func TestTheAutoscalerStatusOutlastsFailedReadsAndARestart(t *testing.T) {
 	}}, autoscalerConfigMap())
 	expect := func(when string, want bool) {
 		t.Helper()
-		if got := b.turn.autoscaler.status().Runs; got != want {
+		if got := b.cycle.autoscaler.status().Runs; got != want {
 			t.Errorf("%s: an autoscaler runs: %v, want %v", when, got, want)
 		}
 	}
 	expect("before the first turn", true)
-	b.turn.autoscaler.setUrgent(true)
+	b.cycle.autoscaler.setUrgent(true)
 	fails = true
 	b.poll(2 * autoscalerRestart)
 	expect("while reads fail", true)

@@ -13,13 +13,13 @@ import (
 )
 
 const (
-	// writesPerNamespace leaves room for others beside a tenant whose webhooks are slow.
+	// writesPerNamespace leaves capacity for others beside a tenant whose webhooks are slow.
 	writesPerNamespace = 32
 	// writeWithin is the API server's own limit for a request.
 	writeWithin = time.Minute
 )
 
-// backgroundWrites runs writes beside the turns, because each webhook of another team may take 30 s to answer. Only the turn calls it.
+// backgroundWrites runs writes beside the cycles, because each webhook of another team may take 30 s to answer. Only the cycle calls it.
 type backgroundWrites struct {
 	wake func()
 

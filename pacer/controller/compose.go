@@ -58,11 +58,11 @@ func compose(ctx context.Context, mgr manager.Manager, o Options, certificate *w
 	admissionReads := limitReads(live, admissionReadsPerSecond, admissionReadsAtOnce)
 	replicaSets := &recreate.ReplicaSets{Cached: c, Live: live, Writer: c, Informers: mgr.GetCache()}
 	admit := webhook.New(webhook.Options{Client: c, Live: admissionReads, Cache: mgr.GetCache(), Scheme: mgr.GetScheme(), Clock: clock, Namespace: o.Namespace,
-		Beating:     func() bool { return !removal.underWay(ctx) && watchdog.turnsComplete() },
-		Beat:        watchdog.heartbeat.Renewed,
-		Refusals:    watchdog.heartbeat.Refusals,
-		MayDiscover: func(ctx context.Context) (bool, error) { return mayDiscover(ctx, c) },
-		Manifests:   images.Manifests, Exempt: images.Exempt, Admitted: metrics.Admitted,
+		ControllerRuns: func() bool { return !removal.underWay(ctx) && watchdog.cyclesComplete() },
+		LastCycle:      watchdog.heartbeat.Renewed,
+		Refusals:       watchdog.heartbeat.Refusals,
+		MayDiscover:    func(ctx context.Context) (bool, error) { return mayDiscover(ctx, c) },
+		Manifests:      images.Manifests, Exempt: images.Exempt, Admitted: metrics.Admitted,
 		PullFirstKubeSystem: o.PullFirstKubeSystem, WithoutPacing: o.WithoutPacing,
 		PrepareRecreate: replicaSets.Prepare,
 		Writer:          c,
@@ -79,15 +79,15 @@ func compose(ctx context.Context, mgr manager.Manager, o Options, certificate *w
 	prover := status.NewProver(c, live, o.Namespace, o.Identity, o.WebhookConfig, metrics, clock)
 
 	trace := tape.New(o.Trace, clock.Sets)
-	turn := newTurn(turnConfig{Options: o, client: c, live: live, cache: mgr.GetCache(), clock: clock, events: events, metrics: metrics,
+	cycle := newCycle(cycleConfig{Options: o, client: c, live: live, cache: mgr.GetCache(), clock: clock, events: events, metrics: metrics,
 		engine:     tape.NewEngine(engine.Config{Seed: rand.Uint64()}, o.Version, trace),
 		registries: clients.Open, logins: clients.Logins, prover: prover, price: admit.Price, autoscaler: admit.Autoscaler})
-	turn.mayGate = prover.MayGate
-	turn.prober.AskFrom(c, o.Namespace, turn.objects.tracker.EgressOf)
-	questions := turn.steps.questions
+	cycle.mayGate = prover.MayGate
+	cycle.prober.AskFrom(c, o.Namespace, cycle.objects.tracker.EgressOf)
+	questions := cycle.steps.questions
 	rollouts := argo.NewWatch(questions.Allowed, metrics.Bypassed)
 	stepGate := argo.NewGate(questions, rollouts, live, metrics.GateAnswered)
-	pullTimes, err := newPullTimes(mgr, metrics, turn.feed.seePull)
+	pullTimes, err := newPullTimes(mgr, metrics, cycle.feed.seePull)
 	if err != nil {
 		return err
 	}
@@ -98,10 +98,10 @@ func compose(ctx context.Context, mgr manager.Manager, o Options, certificate *w
 	parts := []manager.Runnable{
 		pullTimes,
 		&readings.EgressProbes{Client: c, Live: live, Namespace: o.Namespace, Identity: o.Identity},
-		certificate, watchdog, removal, turn, turn.standby, turn.explainer, prover, admit, audit, replicaSets,
+		certificate, watchdog, removal, cycle, cycle.standby, cycle.explainer, prover, admit, audit, replicaSets,
 	}
 	if !o.WithoutPacing {
-		turn.optional = findOptionalKinds(mgr, turn.feed, rollouts)
+		cycle.optional = findOptionalKinds(mgr, cycle.feed, rollouts)
 		parts = append(parts, puller)
 	}
 	if o.GateAddress != "0" {
@@ -120,7 +120,7 @@ func compose(ctx context.Context, mgr manager.Manager, o Options, certificate *w
 	}
 
 	server := mgr.GetWebhookServer()
-	served := routes{admission: admit, prePulls: pricer, removal: removal, budgets: turn.budgets, steps: stepGate}
+	served := routes{admission: admit, prePulls: pricer, removal: removal, budgets: cycle.budgets, steps: stepGate}
 	for path, handler := range served.byPath() {
 		server.Register(path, handler)
 		if o.Mux != nil {
@@ -158,8 +158,8 @@ func fillCache(ctx context.Context, informers cache.Cache, kinds []client.Object
 	return nil
 }
 
-// turnConfig holds what a turn needs from the replica that it runs in.
-type turnConfig struct {
+// cycleConfig holds what a cycle needs from the replica that it runs in.
+type cycleConfig struct {
 	Options
 	client     client.Client
 	live       client.Reader // reads past the cache
@@ -175,28 +175,28 @@ type turnConfig struct {
 	autoscaler func() bool
 }
 
-// newTurn returns a turn with all its parts. It knows nothing until it starts.
-func newTurn(c turnConfig) *turn {
+// newCycle returns a cycle with all its parts. It knows nothing until it starts.
+func newCycle(c cycleConfig) *cycle {
 	feed, objects := newFeed(), newObjects()
 	objects.installation.KubeSystem = c.PullFirstKubeSystem
 	objects.installation.WithoutPacing = c.WithoutPacing
 	tracker := objects.tracker
 	engines := &engines{acting: c.engine, tracker: tracker}
 	writer, writes := &writer{client: c.client, live: c.live}, &engine.Writes{}
-	rights := &rights{client: c.client}
+	permissions := &permissions{client: c.client}
 	explainer := status.NewExplainer(c.client, c.events, c.clock)
 	orders := status.NewOrders(c.events, tracker.BudgetsOf)
-	books := status.NewBooks(c.client, orders, c.prover)
+	books := status.NewWriter(c.client, orders, c.prover)
 	announcer := &announcer{client: c.client, events: c.events, tracker: tracker, crowdedAt: map[workload.Owner]time.Time{}, warnedAt: map[core.GroupID]time.Time{}}
 	suspensions := newSuspensions(c.client, c.events, c.metrics)
 	restorer := newRestorer(c.client, c.events, c.price, suspensions)
 	nodes := &nodeHolds{clock: c.clock, writer: writer, writes: writes, engines: engines, announcer: announcer, metrics: c.metrics,
 		suspensions: suspensions, tidyAgainAt: map[types.UID]time.Time{}}
 	evictor := newEvictor(c.client, c.events, c.metrics, tracker, feed.wake)
-	return &turn{
+	return &cycle{
 		clock: c.clock, metrics: c.metrics, engines: engines,
 		standby: &standby{cache: c.cache, served: map[types.UID]*appsv1.ReplicaSet{}},
-		cache:   c.cache, feed: feed, objects: objects, rights: rights,
+		cache:   c.cache, feed: feed, objects: objects, permissions: permissions,
 		autoscaler: &autoscalerWatch{live: c.live, reviews: c.client, clock: c.clock, wake: feed.wake, ranBefore: c.autoscaler},
 		prober:     readings.NewProber(c.registries, c.metrics.Probed, c.clock.Now, feed.wake), hinter: newHinter(c.live, feed.wake),
 		inspector: &inspector{
@@ -204,7 +204,7 @@ func newTurn(c turnConfig) *turn {
 			wake: feed.wake, underWay: inspect.Index[string, inspection, bool]{},
 		},
 		releaser: &releaser{clock: c.clock, writer: writer, writes: writes, engines: engines, restorer: restorer,
-			explainer: explainer, announcer: announcer, metrics: c.metrics, wake: feed.wake, rights: rights, suspensions: suspensions,
+			explainer: explainer, announcer: announcer, metrics: c.metrics, wake: feed.wake, permissions: permissions, suspensions: suspensions,
 			writing: &releaseWrites{wake: feed.wake, giveUp: func() <-chan time.Time { return time.After(awaitReleasesFor) }, lateIn: map[string]int{}}},
 		nodes: nodes, restorer: restorer, suspensions: suspensions,
 		deletions: &deletionWriter{
@@ -219,7 +219,7 @@ func newTurn(c turnConfig) *turn {
 		books:     books, orders: orders, explainer: explainer,
 		pauses: status.NewPauses(c.client), alarms: status.NewAlarms(c.client, c.events, c.metrics), budgets: &status.Budgets{Client: c.client, Authorize: c.AuthorizeBudgets}, risks: &risks{},
 		obstacles: &obstacles{announcer: announcer, toldAt: map[workloadObstacle]time.Time{}},
-		heart:     &heartbeat.Writer{Client: c.client, Live: c.live, Lease: heartbeatKey(c.Namespace), Identity: c.Identity, Version: c.Version},
+		lease:     &heartbeat.Writer{Client: c.client, Live: c.live, Lease: heartbeatKey(c.Namespace), Identity: c.Identity, Version: c.Version},
 		self:      client.ObjectKey{Namespace: c.Namespace, Name: c.Identity},
 	}
 }

@@ -26,7 +26,7 @@ func TestASystemDaemonSetGetsTheLastPull(t *testing.T) {
 	older.Since = older.Since.Add(-time.Minute)
 	gate.Keep(pods[1], older, gate.HoldUntil(pods[1]), "Queued: -")
 	b := pullFirstBench(t, 1, nil, agent, db, pods[0], pods[1])
-	b.takeTurns(4)
+	b.runCycles(4)
 	b.wantStates("with one pull", pods, pulling, queued)
 	if spec := b.pullers()[0].Spec; spec.PriorityClassName != "" || spec.HostNetwork {
 		t.Errorf("the pre-pull pod has a privilege: %+v", spec)
@@ -50,14 +50,14 @@ func TestAnOnDeleteSetPullsOnceWhenItsTemplateChanges(t *testing.T) {
 		p.Generation++
 		p.Spec = shop.OperatorPolicy().Spec
 	})
-	b.takeTurns(3)
+	b.runCycles(3)
 	b.wantPullers("with an operator", "a", "b")
 	b.kubelet("a", "")
 	b.kubelet("b", "")
 	b.wantStates("after the pulls", pods, released, released, "")
 
 	b.mustTake(2 * time.Hour)
-	b.takeTurns(5)
+	b.runCycles(5)
 	b.wantStates("when nobody has deleted them", pods, "", "", "")
 	b.wantPullers("when nobody has deleted them")
 }
@@ -82,20 +82,20 @@ func TestWorkloadsOfOneOwnerRestartTogetherOnlyIfNoHoldWasLate(t *testing.T) {
 	for download, want := range map[time.Duration]v1alpha1.DeletionState{0: released, pullfirst.LateAfter: pulling} {
 		sets, pods := twoSiblings()
 		b := pullFirstBench(t, 10, nil, sets[0], sets[1], pods[0], pods[1])
-		b.takeTurns(3)
+		b.runCycles(3)
 		b.mustTake(download)
 		b.kubelet("a", "")
 		b.kubelet("b", "")
 		b.wantStates("after the pulls", pods, released, want)
 
 		b.deletePod(pods[0])
-		b.takeTurns(3)
+		b.runCycles(3)
 		b.wantStates("while the status still counts the deleted pod", pods[1:], want)
 
 		next := shop.OutdatedPod(sets[0], 0, "a")
 		next.UID += "-new"
 		b.createPods(next)
-		b.takeTurns(3)
+		b.runCycles(3)
 		b.wantStates("when the first is back", pods[1:], released)
 	}
 }
@@ -105,7 +105,7 @@ func TestANewLeaderWaitsForASiblingThatIsRestarting(t *testing.T) {
 	sets, pods := twoSiblings()
 	b := pullFirstBench(t, 10, nil, sets[0], sets[1], pods[1])
 	b.mustTake(time.Minute)
-	b.takeTurns(3)
+	b.runCycles(3)
 	b.kubelet("b", "")
 	b.wantStates("while the sibling has no pod", pods[1:], pulling)
 	b.mustTake(pullfirst.RestartsWithin)
@@ -162,8 +162,8 @@ func TestARevertReplacesAPodThatCannotPull(t *testing.T) {
 			r := newReverted()
 			tc.edit(r)
 			b := benchWithPullers(t, nil, r.set, r.pod, r.policy, shop.Namespace(nil), hourlyBudget(10), readyNode("c"))
-			b.takeTurns(3)
-			b.turn.evictor.running.Wait()
+			b.runCycles(3)
+			b.cycle.evictor.running.Wait()
 			if said := b.newEventsAbout(string(v1alpha1.EvictedSuperseded)); (len(said) > 0) != tc.evicted {
 				t.Errorf("Events: %q", said)
 			}

@@ -11,13 +11,13 @@ const crowdedEvery = time.Minute
 
 // concentration has the concentrated workloads, for the status and the metrics.
 type concentration struct {
-	checkedAt time.Time
-	crowded   []engine.Crowded
+	checkedAt    time.Time
+	concentrated []engine.Crowded
 }
 
 func (c *concentration) update(now time.Time, e *engine.Engine) {
 	if now.Sub(c.checkedAt) >= crowdedEvery {
 		c.checkedAt = now
-		c.crowded = e.Crowded(now)
+		c.concentrated = e.Crowded(now)
 	}
 }

@@ -24,7 +24,7 @@ func TestCrowdedPodsAreReportedAndKeepRunning(t *testing.T) {
 	set.Status.ReadyReplicas = 4
 	objects := []client.Object{shop.Namespace(nil), policy, shop.Budget(100), set}
 	sentToN1 := func(p *corev1.Pod) {
-		gate.Release(p, gate.Letting{Mark: v1alpha1.ReleaseMark{Time: shop.Start}, Hostnames: []string{"n1"}})
+		gate.Release(p, gate.ReleaseOptions{Mark: v1alpha1.ReleaseMark{Time: shop.Start}, Hostnames: []string{"n1"}})
 	}
 	for i := range 4 {
 		objects = append(objects, shop.Pod(i, sentToN1, runningOn("n1")))

@@ -16,12 +16,12 @@ import (
 	"github.com/pullpace/pace/pacer/kube/workload"
 )
 
-// decisionVerbosity is the log level from which turns say what they released and held.
+// decisionVerbosity is the log level from which cycles say what they released and held.
 const decisionVerbosity = 2
 
-// decisionLog logs each hold when it begins or changes, and one summary for each turn. Its zero value is ready.
+// decisionLog logs each hold when it begins or changes, and one summary for each cycle. Its zero value is ready.
 type decisionLog struct {
-	logged map[loggedHold]bool // the holds of the last turn
+	logged map[loggedHold]bool // the holds of the last cycle
 }
 
 // loggedHold has the parts of a hold whose change is worth a line. The position in the queue, the remaining quota and the
@@ -34,8 +34,8 @@ type loggedHold struct {
 	count   int
 }
 
-// turn logs the holds of a decision. started is the number of pods and nodes that the turn released.
-func (l *decisionLog) turn(ctx context.Context, tracker *tracking.Tracker, d engine.Decision, started int) {
+// cycle logs the holds of a decision. started is the number of pods and nodes that the cycle released.
+func (l *decisionLog) cycle(ctx context.Context, tracker *tracking.Tracker, d engine.Decision, started int) {
 	logger := log.FromContext(ctx).V(decisionVerbosity)
 	if !logger.Enabled() {
 		return
@@ -102,7 +102,7 @@ func logRelease(logger logr.Logger, s *start) {
 	for _, cost := range s.release.Cost {
 		accounts = append(accounts, string(cost.Account))
 	}
-	logger.Info("released", "decision", s.letting.Mark.Decision, "workload", owner, "account", strings.Join(accounts, ","),
+	logger.Info("released", "decision", s.options.Mark.Decision, "workload", owner, "account", strings.Join(accounts, ","),
 		"node", node, "reason", s.release.Reason, "pod", pod, "count", len(s.ids))
 }
 

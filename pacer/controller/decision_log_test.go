@@ -44,7 +44,7 @@ func logOf(t *testing.T, verbosity int, do func(context.Context)) map[string][]l
 	return lines
 }
 
-// takeLogged takes a turn, and returns its log.
+// takeLogged runs a cycle, and returns its log.
 func (b *bench) takeLogged(verbosity int, d time.Duration) map[string][]logLine {
 	b.t.Helper()
 	return logOf(b.t, verbosity, func(ctx context.Context) {
@@ -110,7 +110,7 @@ func TestDecisionsAreNotLoggedBelowVerbosity2(t *testing.T) {
 	for _, message := range []string{"released", "held", "turn decided"} {
 		wantLines(t, lines[message], 0, nil)
 	}
-	if b.turn.decisions.logged != nil {
+	if b.cycle.decisions.logged != nil {
 		t.Error("holds are remembered although they are not logged")
 	}
 }
@@ -137,7 +137,7 @@ func TestTheLogNamesHeldNodes(t *testing.T) {
 func TestAThrottledPullIsLoggedWithPodNodeAndImage(t *testing.T) {
 	t.Parallel()
 	b := makeBench(t, interceptor.Funcs{}, shop.Namespace(nil), shop.Policy(), shop.Budget(5), shop.Node("a"))
-	b.turn.feed.put(shop.Pod(1, failedPull("ErrImagePull", limitMet)), false)
+	b.cycle.feed.put(shop.Pod(1, failedPull("ErrImagePull", limitMet)), false)
 	wantLines(t, b.takeLogged(0, time.Second)["a pull was throttled"], 1,
 		logLine{"account": hubAccount, "pod": "shop/web-v1-1", "node": "a", "image": "docker.io/acme/web:1"})
 }
@@ -147,7 +147,7 @@ func TestARefusedNodeAffinityIsLoggedAlthoughThePodStarts(t *testing.T) {
 	hasAffinity := func(p *corev1.Pod) bool { return p.Spec.Affinity != nil }
 	b := makeBench(t, refusing(hasAffinity, hasAffinity), shop.Pod(0))
 	lines := logOf(t, 0, func(ctx context.Context) {
-		if err := b.turn.releaser.writer.releasePod(ctx, b.pod(0), gate.Letting{Hostnames: []string{"a"}}); err != nil {
+		if err := b.cycle.releaser.writer.releasePod(ctx, b.pod(0), gate.ReleaseOptions{Hostnames: []string{"a"}}); err != nil {
 			t.Fatal(err)
 		}
 	})
@@ -161,6 +161,6 @@ func TestAFailedPermissionCheckIsLogged(t *testing.T) {
 			return errors.New("timeout")
 		},
 	}).Build()
-	lines := logOf(t, 0, func(ctx context.Context) { (&rights{client: failing}).check(ctx, shop.Start) })
+	lines := logOf(t, 0, func(ctx context.Context) { (&permissions{client: failing}).check(ctx, shop.Start) })
 	wantLines(t, lines["permissions not checked"], 1, logLine{"error": "timeout"})
 }

@@ -19,14 +19,14 @@ import (
 
 // probesFind sets what the registry says of the replacements' images, and lets the time until the next probe pass.
 func (b *bench) probesFind(risk pullfirst.Risk) {
-	b.turn.inspector.probe = func(_ context.Context, request deletions.ProbeRequest) (deletions.ProbeResult, error) {
+	b.cycle.inspector.probe = func(_ context.Context, request deletions.ProbeRequest) (deletions.ProbeResult, error) {
 		if len(request.Images) == 0 {
 			return deletions.ProbeResult{}, nil
 		}
 		return deletions.ProbeResult{Image: request.Images[0].Image.Image, Risk: risk}, nil
 	}
 	b.mustTake(pullfirst.ProbeEvery)
-	b.takeTurns(5)
+	b.runCycles(5)
 }
 
 // failingBench has a StatefulSet whose node c cannot find the new image.
@@ -54,7 +54,7 @@ func TestAFailingHoldOutlastsItsPrePullPodAndItsLeader(t *testing.T) {
 			*b = *b.restart()
 		}
 		for range 6 {
-			b.takeTurns(1)
+			b.runCycles(1)
 			if mark, _ := gate.DeletionOf(b.current(pods[0])); mark.Expires() {
 				t.Fatalf("with a new leader: %t; the mark %v is past its deadline", restarts, mark)
 			}
@@ -106,7 +106,7 @@ func TestWithoutAPrePullAProbeKeepsThePodUntilTheDeadline(t *testing.T) {
 			b := pullFirstBench(t, 10, reject, db, pod)
 			b.probesFind(pullfirst.ImageMissing)
 			b.mustTake(pullfirst.TriesWithin)
-			b.takeTurns(3)
+			b.runCycles(3)
 			if mark, _ := gate.DeletionOf(b.current(pod)); mark.State != failing || !mark.Expires() {
 				t.Fatalf("%s: the mark is %v, want a failing hold with a deadline", name, mark)
 			}
@@ -124,7 +124,7 @@ func TestAFailingProbeKeepsAllOutdatedPodsOfADaemonSet(t *testing.T) {
 	rejected := apierrors.NewForbidden(corev1.Resource("pods"), "", errors.New("exceeded quota"))
 	b := pullFirstBench(t, 10, rejected, agent, pods[0], pods[1])
 	b.probesFind(pullfirst.ImageMissing)
-	b.takeTurns(5)
+	b.runCycles(5)
 	b.wantStates("while the image is missing", pods, failing, failing)
 	if gate.KeptByPolicy(b.current(pods[1])) {
 		t.Error("the API server keeps the other pod, although only a probe has failed")
@@ -144,7 +144,7 @@ func TestARolloutPreparesNoNodeThatAntiAffinityExcludes(t *testing.T) {
 	b := pullFirstBench(t, 10, nil, db, updated, shop.OutdatedPod(db, 0, "elsewhere"))
 	b.cordon("a", true)
 	b.createPods(keptPod(db, db, 1, "a"))
-	b.takeTurns(4)
+	b.runCycles(4)
 	b.wantPullers("with the new image on b", "c")
 	b.cordon("a", false)
 	b.cordon("c", true)
@@ -157,7 +157,7 @@ func TestARolloutToAnEmptyPoolDoesNotPullOnTheOldNode(t *testing.T) {
 	db.Spec.Template.Spec.NodeSelector = map[string]string{corev1.LabelArchStable: "arm64"}
 	pod := keptPod(db, db, 2, "c")
 	b := pullFirstBench(t, 10, nil, db, pod)
-	b.takeTurns(4)
+	b.runCycles(4)
 	b.wantPullers("without a node")
 	b.wantReleased("without a node", pod, string(pullfirst.NoCapacity))
 }
@@ -169,7 +169,7 @@ func TestAWindowsNodeDoesNotWaitForAPrePull(t *testing.T) {
 	node := readyNode("d")
 	node.Labels[corev1.LabelOSStable] = "windows"
 	b := pullFirstBench(t, 10, nil, agent, pod, node)
-	b.takeTurns(5)
+	b.runCycles(5)
 	b.wantReleased("on Windows", pod, "Budget")
 }
 
@@ -183,7 +183,7 @@ func TestADrainPullsTheImageThatAStatefulSetWillUse(t *testing.T) {
 		db.Spec.UpdateStrategy = strategy
 		db.Status.UpdateRevision = "v2"
 		b := drainBench(t, 10, db, evictedPod(db, 0))
-		b.takeTurns(4)
+		b.runCycles(4)
 		b.wantPullers(want, "b")
 		if got := b.pullers()[0].Spec.Containers[0].Image; got != want {
 			t.Errorf("%s is pulled, want %s", got, want)
@@ -202,9 +202,9 @@ func TestAReleaseEndsWhenItsNodeLosesTheImage(t *testing.T) {
 		if err := b.client.Status().Update(t.Context(), node); err != nil {
 			t.Fatal(err)
 		}
-		b.takeTurns(3)
+		b.runCycles(3)
 	}
-	b.takeTurns(4)
+	b.runCycles(4)
 	b.kubelet("a", "")
 	list("docker.io/acme/web:v2")
 	b.wantStates("with the image", pods, released)

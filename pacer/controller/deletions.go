@@ -42,7 +42,7 @@ const (
 )
 
 const (
-	// writeAgainAfter is how long a pod rests after a write, unless the cache shows a change sooner.
+	// writeAgainAfter is how long a pod gets no further write, unless the cache shows a change sooner.
 	writeAgainAfter = 3 * time.Second
 	// markUpdateWithin is [marks.Writer.UpdateWithin]. It is ample for an API server that is only busy.
 	markUpdateWithin = 5 * time.Second
@@ -50,7 +50,7 @@ const (
 	maxUnwritten = 400
 )
 
-// deletionWriter writes the marks of held deletions, removes the pods that have pulled for them, and wakes ReplicaSets. Only the turn uses it.
+// deletionWriter writes the marks of held deletions, removes the pods that have pulled for them, and wakes ReplicaSets. Only the cycle uses it.
 type deletionWriter struct {
 	writer     *writer
 	announcer  *announcer
@@ -59,7 +59,7 @@ type deletionWriter struct {
 	written    map[types.UID]lastWrite
 	// unwritten has the pods whose hold has ended, and whose marks could not be changed. The value says that the deletion is released.
 	unwritten map[types.UID]bool
-	last      deletions.Result // as of the last turn
+	last      deletions.Result // as of the last cycle
 }
 
 // lastWrite is the version of a pod for which something was written.
@@ -68,7 +68,7 @@ type lastWrite struct {
 	at      time.Time
 }
 
-// settle begins to carry out what the tracker found. What fails or finds no room is found again in a later turn.
+// settle begins to carry out what the tracker found. A later cycle repeats the writes that fail or get no worker.
 func (d *deletionWriter) settle(ctx context.Context, now time.Time, held deletions.Result) {
 	for _, failing := range held.Failing {
 		if !slices.ContainsFunc(d.last.Failing, failing.IsAbout) {
@@ -102,7 +102,7 @@ func (d *deletionWriter) settle(ctx context.Context, now time.Time, held deletio
 	}
 }
 
-// writePod begins a write, unless the pod rests.
+// writePod begins a write, unless this version of the pod has just had one.
 func (d *deletionWriter) writePod(ctx context.Context, now time.Time, pod *corev1.Pod, write func(context.Context) error, failed func(error)) {
 	if last, known := d.written[pod.UID]; known && last.version == pod.ResourceVersion {
 		return
@@ -180,7 +180,7 @@ func withMark(pod *corev1.Pod, change deletions.MarkChange) *corev1.Pod {
 	case "":
 		gate.Unkeep(pod)
 	case v1alpha1.DeletionReleased:
-		gate.LetDelete(pod, change.Mark)
+		gate.AllowDeletion(pod, change.Mark)
 	case v1alpha1.DeletionPulled:
 		gate.MarkPulled(pod, change.Mark)
 	default:
@@ -258,7 +258,7 @@ func (r *releaser) pullFirst(ctx context.Context, s *start, standIn *corev1.Pod)
 	}
 	obstacle := s.preview.NoPrePull
 	if obstacle == "" {
-		pod := s.preview.Form.Apply(inspect.PrePullPod(standIn, s.letting.Mark))
+		pod := s.preview.Form.Apply(inspect.PrePullPod(standIn, s.options.Mark))
 		created, err := pullpod.CreateUrgent(ctx, client.WithFieldOwner(r.writer.client, v1alpha1.FieldManager), pod)
 		switch {
 		case refusal.IsFinal(err):

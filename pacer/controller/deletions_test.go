@@ -69,7 +69,7 @@ func benchWithPullers(t *testing.T, reject error, objects ...client.Object) *ben
 			return c.Create(ctx, o, options...)
 		},
 		Delete: func(ctx context.Context, c client.WithWatch, o client.Object, options ...client.DeleteOption) error {
-			b.turn.feed.put(b.cached(o.DeepCopyObject().(client.Object)), true)
+			b.cycle.feed.put(b.cached(o.DeepCopyObject().(client.Object)), true)
 			return c.Delete(ctx, o, options...)
 		},
 	}
@@ -142,7 +142,7 @@ func (b *bench) kubelet(node, failure string) {
 		}
 	}
 	b.see()
-	b.takeTurns(3)
+	b.runCycles(3)
 }
 
 // rewrite changes an object, and then some turns pass.
@@ -156,7 +156,7 @@ func rewrite[P client.Object](b *bench, object P, edit func(P)) {
 		b.t.Fatal(err)
 	}
 	b.see()
-	b.takeTurns(3)
+	b.runCycles(3)
 }
 
 func (b *bench) deletePod(pod *corev1.Pod) {
@@ -192,7 +192,7 @@ func TestADeletionPassesOnceItsNodeHasPulledAndTheReplacementGoesThere(t *testin
 	db := shop.StatefulSet()
 	pods := []*corev1.Pod{keptPod(db, db, 2, "c")}
 	b := pullFirstBench(t, 10, nil, db, pods[0])
-	b.takeTurns(3)
+	b.runCycles(3)
 	b.wantPullers("with quota", "c")
 	b.wantStates("with quota", pods, pulling)
 	b.kubelet("c", "")
@@ -202,7 +202,7 @@ func TestADeletionPassesOnceItsNodeHasPulledAndTheReplacementGoesThere(t *testin
 	b.deletePod(pods[0])
 	next := gatedReplacement(db, 2)
 	b.createPods(next)
-	b.takeTurns(2)
+	b.runCycles(2)
 	if next = b.current(next); gate.Gated(next) || next.Status.NominatedNodeName != "c" {
 		t.Errorf("the replacement: gated %v, nominated for %q, want node c", gate.Gated(next), next.Status.NominatedNodeName)
 	}
@@ -220,7 +220,7 @@ func TestADaemonSetIsPulledAsTheQuotaAllowsAndListedUnderItsName(t *testing.T) {
 	t.Parallel()
 	_, pods, objects := threeKeptAgents()
 	b := pullFirstBench(t, 2, nil, objects...)
-	b.takeTurns(4)
+	b.runCycles(4)
 	b.wantPullers("with two pulls", "a", "b")
 	b.wantStates("with two pulls", pods, pulling, pulling, queued)
 	if shop.Scrape(b.metrics)["pullpace_workload_rollout_held{kind=DaemonSet,namespace=shop,workload=agent}"] != 1 {
@@ -234,7 +234,7 @@ func TestADaemonSetIsPulledAsTheQuotaAllowsAndListedUnderItsName(t *testing.T) {
 
 	// The DaemonSet's controller picks its pods at random, so one wake-up is not enough.
 	before := b.current(pods[0]).ResourceVersion
-	b.takeTurns(3)
+	b.runCycles(3)
 	if b.current(pods[0]).ResourceVersion == before {
 		t.Error("the DaemonSet is not woken again")
 	}
@@ -245,14 +245,14 @@ func TestAFailingPullKeepsThePodsBeyondTheDeadlineUntilARollback(t *testing.T) {
 	agent, pods, objects := threeKeptAgents()
 	agent.Spec.UpdateStrategy.RollingUpdate.MaxUnavailable = new(intstr.FromInt(1))
 	b := pullFirstBench(t, 10, nil, objects...)
-	b.takeTurns(3)
+	b.runCycles(3)
 	b.kubelet("a", noSuchTag)
 	b.wantStates("after the failure, with one pod replaced at a time", pods, failing, queued, queued)
 	if said := b.newEventsAbout(reasonReplacementFailing); len(said) != 1 || !strings.Contains(said[0], "node a cannot pull docker.io/acme/web:v2") {
 		t.Errorf("Events: %q", said)
 	}
 	b.mustTake(3 * time.Hour)
-	b.takeTurns(3)
+	b.runCycles(3)
 	b.wantStates("after the deadline", pods, failing, failing, failing)
 	b.wantPullers("after the deadline", "a")
 	if shop.Scrape(b.metrics)["pullpace_workload_replacement_failing{kind=DaemonSet,namespace=shop,workload=agent}"] != 1 {
@@ -266,7 +266,7 @@ func TestAFailingPullKeepsThePodsBeyondTheDeadlineUntilARollback(t *testing.T) {
 		t.Fatal(err)
 	}
 	b.see()
-	b.takeTurns(3)
+	b.runCycles(3)
 	b.wantStates("when the DaemonSet's controller has seen the rollback", pods, "", "", "")
 }
 
@@ -275,7 +275,7 @@ func TestAHoldForQuotaEndsAtItsDeadline(t *testing.T) {
 	db := shop.StatefulSet()
 	pods := []*corev1.Pod{keptPod(db, db, 2, "c")}
 	b := pullFirstBench(t, 1, nil, db, pods[0])
-	b.takeTurns(3)
+	b.runCycles(3)
 	b.kubelet("c", limitMet)
 	b.mustTake(time.Hour)
 	b.wantStates("before the deadline", pods, pulling)
@@ -290,17 +290,17 @@ func TestWithoutAPrePullHoldsRestOnTheQuota(t *testing.T) {
 	t.Parallel()
 	_, pods, objects := threeKeptAgents()
 	b := pullFirstBench(t, 1, apierrors.NewForbidden(corev1.Resource("pods"), "", fmt.Errorf("exceeded quota")), objects...)
-	b.takeTurns(5)
+	b.runCycles(5)
 	// The one unit stays reserved for the first replacement, although nothing has pulled yet.
 	b.wantStates("with one pull", pods, released, queued, queued)
 	b.mustTake(2 * time.Hour)
-	b.takeTurns(3)
+	b.runCycles(3)
 	for _, pod := range pods {
 		if gate.Kept(b.current(pod)) {
 			t.Errorf("%s is kept after its deadline", pod.Name)
 		}
 	}
-	if b.turn.suspensions.has("shop") {
+	if b.cycle.suspensions.has("shop") {
 		t.Error("a rejected pre-pull pod has suspended the holds of its namespace")
 	}
 }
@@ -336,7 +336,7 @@ func TestOnCRIOADeletionPassesOnItsQuotaUnlessItsImageIsInDoubt(t *testing.T) {
 		}
 		b.createPods(pods...)
 		b.see()
-		b.takeTurns(5)
+		b.runCycles(5)
 		b.wantStates(string(risk), pods, want, want, want)
 	}
 }
@@ -358,8 +358,8 @@ func TestOnlyAPrePullTriesAnAccountThatIsReportedAsEmpty(t *testing.T) {
 			budget.Spec.Limit = nil
 			budget.Generation++
 		})
-		probeFor := func(remaining core.Units, turns int) {
-			for range turns {
+		probeFor := func(remaining core.Units, cycles int) {
+			for range cycles {
 				b.setRemaining(remaining)
 				b.mustTake(settled)
 			}
@@ -370,7 +370,7 @@ func TestOnlyAPrePullTriesAnAccountThatIsReportedAsEmpty(t *testing.T) {
 		b.mustTake(time.Minute) // the next probe of an idle account is minutes away
 		b.setRemaining(0)
 		b.createPods(pods[0])
-		b.takeTurns(3)
+		b.runCycles(3)
 		b.wantStates(name+", on a probe result from before the hold", pods, queued)
 		probeFor(0, 10)
 		b.wantStates(name, pods, tc.want)
@@ -386,7 +386,7 @@ func TestARecreateDeploymentLosesItsPodsTogether(t *testing.T) {
 	web, old := shop.Replacing(shop.Recreate)
 	pods := []*corev1.Pod{keptPod(web, old, 0, "a"), keptPod(web, old, 1, "c")}
 	b := pullFirstBench(t, 10, nil, web, old, pods[0], pods[1])
-	b.takeTurns(3)
+	b.runCycles(3)
 	b.kubelet("a", "")
 	b.wantStates("after one pull", pods, pulling, pulling)
 	b.kubelet("c", "")
@@ -397,7 +397,7 @@ func TestARecreateDeploymentLosesItsPodsTogether(t *testing.T) {
 	set := shop.ReplicaSet("v2", 2)
 	next := []*corev1.Pod{gatedReplacement(set, 0), gatedReplacement(set, 1)}
 	b.create(set, next[0], next[1])
-	b.takeTurns(2)
+	b.runCycles(2)
 	nodes := []string{b.current(next[0]).Status.NominatedNodeName, b.current(next[1]).Status.NominatedNodeName}
 	if !slices.Equal(nodes, []string{"a", "c"}) {
 		t.Errorf("the replacements are nominated for %q, want a and c", nodes)
@@ -415,7 +415,7 @@ func TestAfterARollbackAPodIsKeptUntilItsReplicaSetWantsIt(t *testing.T) {
 		web, old := shop.Replacing(shop.Surge(0))
 		pods := []*corev1.Pod{keptPod(web, old, 0, "a"), keptPod(web, old, 1, "c")}
 		b := pullFirstBench(t, 10, nil, web, old, pods[0], pods[1])
-		b.takeTurns(3)
+		b.runCycles(3)
 		rewrite(b, web, shop.Tag("v1"))
 		b.wantStates("after the rollback", pods, pulling, pulling)
 		b.wantPullers("after the rollback")
@@ -432,7 +432,7 @@ func TestWithoutSurgeANewPodStartsOnlyAfterTheOldOneIsDeleted(t *testing.T) {
 	next := gatedReplacement(set, 0)
 	pod := shop.OutdatedPod(old, 0, "b")
 	b := pullFirstBench(t, 10, nil, web, old, set, pod, shop.OutdatedPod(old, 1, "a"), next)
-	b.takeTurns(3)
+	b.runCycles(3)
 	if !gate.Gated(b.current(next)) {
 		t.Fatal("the new pod starts before the webhook has judged the deletion")
 	}
@@ -448,7 +448,7 @@ func TestWithoutSurgeANewPodStartsOnlyAfterTheOldOneIsDeleted(t *testing.T) {
 		t.Fatal("the new pod starts beside the old one")
 	}
 	b.deletePod(pod)
-	b.takeTurns(2)
+	b.runCycles(2)
 	if next = b.current(next); gate.Gated(next) || next.Status.NominatedNodeName != "b" {
 		t.Errorf("the new pod: gated %v, nominated for %q, want node b", gate.Gated(next), next.Status.NominatedNodeName)
 	}
@@ -462,7 +462,7 @@ func TestTheImagesArePulledElsewhereIfThePodsNodeIsCordoned(t *testing.T) {
 		rewrite(b, shop.Node(name), func(n *corev1.Node) { n.Spec.Unschedulable = true })
 	}
 	b.createPods(keptPod(db, db, 2, "c"))
-	b.takeTurns(3)
+	b.runCycles(3)
 	b.wantPullers("with a and c cordoned", "b")
 }
 
@@ -472,7 +472,7 @@ func TestHeldDeletionsObeyOrders(t *testing.T) {
 	agent, pods, objects := threeKeptAgents()
 	agent.Annotations[v1alpha1.AnnotationPaused] = order.String()
 	b := pullFirstBench(t, 10, nil, objects[:3]...)
-	b.takeTurns(3)
+	b.runCycles(3)
 	b.wantPullers("paused")
 	b.wantStates("paused", pods[:2], queued, queued)
 
@@ -484,7 +484,7 @@ func TestHeldDeletionsObeyOrders(t *testing.T) {
 	mark.Since = b.clock.Now()
 	gate.Keep(pods[2], mark, mark.Since.Add(time.Hour), "")
 	b.createPods(pods[2])
-	b.takeTurns(2)
+	b.runCycles(2)
 	b.wantStates("later", pods, released, released, released)
 	b.wantPullers("later")
 }
@@ -508,7 +508,7 @@ func TestMarksAndPrePullPodsGoWhenPaceMayNoLongerHold(t *testing.T) {
 			t.Parallel()
 			_, pods, objects := threeKeptAgents()
 			b := pullFirstBench(t, 1, nil, objects...)
-			b.takeTurns(3)
+			b.runCycles(3)
 			b.wantPullers("before", "a")
 			stop(b)
 			b.wantStates("after", pods, "", "", "")
@@ -521,10 +521,10 @@ func TestANewLeaderGoesOnWithThePullsOfTheLast(t *testing.T) {
 	t.Parallel()
 	_, pods, objects := threeKeptAgents()
 	b := pullFirstBench(t, 2, nil, objects...)
-	b.takeTurns(4)
+	b.runCycles(4)
 	before := b.pullers()
 	*b = *b.restart()
-	b.takeTurns(4)
+	b.runCycles(4)
 	if after := b.pullers(); len(after) != 2 || after[0].UID != before[0].UID || after[1].UID != before[1].UID {
 		t.Fatalf("there were 2 pre-pull pods, and now there are %d, or others", len(after))
 	}
@@ -537,8 +537,8 @@ func TestAPrePullPodThatNeverBeginsToPullDoesNotStopTheRollout(t *testing.T) {
 	db := shop.StatefulSet()
 	pods := []*corev1.Pod{keptPod(db, db, 2, "c")}
 	b := pullFirstBench(t, 10, nil, db, pods[0])
-	b.takeTurns(3)
+	b.runCycles(3)
 	b.mustTake(2 * time.Minute)
-	b.takeTurns(1) // for the answer of a probe
+	b.runCycles(1) // for the answer of a probe
 	b.wantStates("without a sign of the kubelet", pods, released)
 }

@@ -38,7 +38,7 @@ const (
 )
 
 // disruption keeps Karpenter from replacing more nodes at once than the limits have pulls for. What it wrote is
-// on the NodePools, so a new leader goes on from there. Only the turn uses it.
+// on the NodePools, so a new leader goes on from there. Only the cycle uses it.
 type disruption struct {
 	client client.Client
 	events recorder.EventRecorder
@@ -173,7 +173,7 @@ func (x *disruption) write(ctx context.Context, now time.Time, pool *unstructure
 	case err == nil:
 		x.events.Eventf(pool, nil, corev1.EventTypeNormal, string(reason), "Disruption", "%s", note)
 	case apierrors.IsNotFound(err) || apierrors.IsConflict(err):
-		delete(x.writtenAt, pool.GetName()) // the next turn decides on its new state
+		delete(x.writtenAt, pool.GetName()) // the next cycle decides on its new state
 	default:
 		log.FromContext(ctx).Error(err, "disruption not changed", "nodepool", pool.GetName())
 		if isRefusal(err) {

@@ -37,14 +37,14 @@ func makeDisruptionBench(t *testing.T, funcs interceptor.Funcs, asked bool) *ben
 		oldNode("a"), oldNode("b"), shop.Pod(1), shop.Pod(2), shop.Pod(3))
 }
 
-// seePools shows the NodePool to the turn, as an informer would, and returns its disruption budgets.
+// seePools shows the NodePool to the cycle, as an informer would, and returns its disruption budgets.
 func (b *bench) seePools() []any {
 	b.t.Helper()
 	pool := makeNodePool()
 	if err := b.client.Get(b.t.Context(), client.ObjectKeyFromObject(pool), pool); err != nil {
 		b.t.Fatal(err)
 	}
-	b.turn.feed.put(pool, false)
+	b.cycle.feed.put(pool, false)
 	budgets, _, err := unstructured.NestedSlice(pool.Object, "spec", "disruption", "budgets")
 	if err != nil {
 		b.t.Fatal(err)
@@ -63,21 +63,21 @@ func TestNoNodeIsReplacedWhileUnitsAreShort(t *testing.T) {
 		}
 	}
 	want("at first", tenth)
-	b.takeTurns(2)
+	b.runCycles(2)
 	want("while pods wait", tenth, none)
 	b = b.restart()
 	b.seePools()
-	b.takeTurns(2)
+	b.runCycles(2)
 	want("with another leader", tenth, none)
 	for _, pod := range []int{1, 2, 3} {
 		if err := b.client.Delete(t.Context(), b.pod(pod)); err != nil {
 			t.Fatal(err)
 		}
-		b.turn.feed.put(shop.Pod(pod), true)
+		b.cycle.feed.put(shop.Pod(pod), true)
 	}
 	for range 3 {
 		b.clock.Step(time.Minute)
-		b.takeTurns(1)
+		b.runCycles(1)
 		b.seePools()
 	}
 	want("when nothing waits and units are there", tenth)
@@ -111,7 +111,7 @@ func TestOnlyAsManyNodesAreReplacedAsTheLimitPaysFor(t *testing.T) {
 		t.Fatal(err)
 	}
 	b.seePools()
-	b.takeTurns(2)
+	b.runCycles(2)
 	all := map[string]any{"nodes": "100%"}
 	if diff := cmp.Diff([]any{all, map[string]any{"nodes": "2"}}, b.seePools()); diff != "" {
 		t.Errorf("budgets (-want +got):\n%s", diff)
@@ -139,7 +139,7 @@ func TestDisruptionIsLeftAlone(t *testing.T) {
 			t.Parallel()
 			b := makeDisruptionBench(t, tc.funcs, tc.asked)
 			b.seePools()
-			b.takeTurns(5)
+			b.runCycles(5)
 			if got := len(b.seePools()); got != 1 {
 				t.Errorf("%d disruption budgets, want the one that was there", got)
 			}

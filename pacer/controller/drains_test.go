@@ -52,7 +52,7 @@ func TestAnEvictionPassesOnceAnotherNodeHasPulledAndTheReplacementGoesThere(t *t
 		pod := evictedPod(set, 0)
 		pod.Finalizers = []string{"test/exits-slowly"}
 		b := drainBench(t, 10, shop.Deployment(strategy), set, pod)
-		b.takeTurns(3)
+		b.runCycles(3)
 		b.wantPullers(name, "b")
 		b.kubelet("b", "")
 		b.wantReleased(name, pod, "Warm")
@@ -61,13 +61,13 @@ func TestAnEvictionPassesOnceAnotherNodeHasPulledAndTheReplacementGoesThere(t *t
 		// A ReplicaSet replaces the pod while that still exits.
 		exiting := b.current(pod)
 		exiting.DeletionTimestamp = new(metav1.NewTime(b.clock.Now()))
-		b.turn.feed.put(b.cached(exiting), false)
-		b.takeTurns(1)
+		b.cycle.feed.put(b.cached(exiting), false)
+		b.runCycles(1)
 		next := shop.OutdatedPod(set, 1, "")
 		next.Status = corev1.PodStatus{}
 		gate.Hold(next, shop.Start, time.Hour)
 		b.createPods(next)
-		b.takeTurns(2)
+		b.runCycles(2)
 		if next = b.current(next); gate.Gated(next) || next.Status.NominatedNodeName != "b" {
 			t.Errorf("%s: the replacement is gated %v and nominated for %q, want node b", name, gate.Gated(next), next.Status.NominatedNodeName)
 		}
@@ -80,7 +80,7 @@ func TestAllPodsOfADrainedNodeArePreparedAtOnce(t *testing.T) {
 	pods := []*corev1.Pod{evictedPod(shop.ReplicaSet("v1", 1), 0), shop.OutdatedPod(db, 0, "a"), shop.OutdatedPod(shop.DaemonSet(), 0, "a")}
 	pods[1].Spec.Containers[0].Image = "acme/db:v1"
 	b := drainBench(t, 10, db, pods[0], pods[1], pods[2])
-	b.takeTurns(6)
+	b.runCycles(6)
 	b.wantStates("after one eviction was denied", pods, pulling, pulling, "")
 	b.wantPullers("after one eviction was denied", "b", "c")
 	b.cordon("a", false)
@@ -131,7 +131,7 @@ func TestAnEvictedPrePullPodDoesNotReturnToANodeThatIsOnlyTainted(t *testing.T) 
 	for range 5 { // the circuit breaker has closed again by then
 		b.see()
 		b.mustTake(pullfirst.ProbeEvery)
-		b.takeTurns(3)
+		b.runCycles(3)
 		b.wantPullers("after its eviction")
 	}
 }
@@ -141,7 +141,7 @@ func TestAnEvictionDoesNotWaitForANodeThatHasTheImages(t *testing.T) {
 	set := shop.ReplicaSet("v1", 1)
 	pod := evictedPod(set, 0)
 	b := drainBench(t, 10, pod, shop.OutdatedPod(set, 1, "c"), shop.OutdatedPod(set, 2, "elsewhere"))
-	b.takeTurns(3)
+	b.runCycles(3)
 	b.wantReleased("with a sibling on c", pod, "Warm")
 	b.wantPullers("with a sibling on c")
 }
@@ -156,7 +156,7 @@ func TestAntiAffinityKeepsAReplacementFromItsSiblings(t *testing.T) {
 		}}}
 	}
 	b := drainBench(t, 10, pods[0], pods[1], pods[2])
-	b.takeTurns(3)
+	b.runCycles(3)
 	b.wantPullers("with a sibling on b", "c")
 }
 
@@ -165,7 +165,7 @@ func TestAFailingPullStopsADrainOnlyUntilItsDeadline(t *testing.T) {
 	db := shop.StatefulSet()
 	pods := []*corev1.Pod{evictedPod(db, 0)}
 	b := drainBench(t, 10, db, pods[0])
-	b.takeTurns(3)
+	b.runCycles(3)
 	b.kubelet("b", "failed to resolve image: docker.io/acme/web:v1: not found")
 	b.wantStates("after the failure", pods, failing)
 	if said := b.newEventsAbout(reasonReplacementFailing); len(said) != 1 || !strings.Contains(said[0], "drain of node a waits, because node b cannot pull") {
@@ -179,23 +179,23 @@ func TestAFailingPullStopsADrainOnlyUntilItsDeadline(t *testing.T) {
 		p.Spec.PullFirst.MaxDrainHold = &metav1.Duration{Duration: time.Hour}
 	})
 	b.mustTake(30 * time.Minute)
-	b.takeTurns(3)
+	b.runCycles(3)
 	b.wantStates("after the limit was raised", pods, failing)
 	if until := gate.HoldUntil(b.current(pods[0])); !until.Equal(shop.Start.Add(time.Hour)) {
 		t.Errorf("the pod says that its hold ends at %v", until)
 	}
 	b.mustTake(30 * time.Minute)
-	b.takeTurns(3)
+	b.runCycles(3)
 	b.wantReleased("after the deadline", pods[0], "HoldExpired")
 	b.wantPullers("after the deadline")
 }
 
 // A PodDisruptionBudget refuses each eviction here, so the pod stays while the nodes around it change.
-func TestAReleasedEvictionFollowsTheNodesThatHaveRoom(t *testing.T) {
+func TestAReleasedEvictionFollowsTheNodesThatHaveCapacity(t *testing.T) {
 	t.Parallel()
 	pods := []*corev1.Pod{evictedPod(shop.StatefulSet(), 0)}
 	b := drainBench(t, 10, pods[0])
-	b.takeTurns(3)
+	b.runCycles(3)
 	b.kubelet("b", "")
 	b.cordon("b", true)
 	b.wantStates("after the prepared node was cordoned", pods, pulling)
@@ -218,7 +218,7 @@ func TestANewLeaderKeepsTheNodeOfAHeldEviction(t *testing.T) {
 		object.SetResourceVersion("")
 	}
 	b := drainBench(t, 10, stored...)
-	b.takeTurns(3)
+	b.runCycles(3)
 	b.wantPullers("under the next leader", "c")
 	b.kubelet("c", "")
 	b.wantReleased("after the pull", pod, "Warm")
@@ -229,7 +229,7 @@ func TestExpediteEndsTheHoldOfAnEviction(t *testing.T) {
 	db := shop.StatefulSet()
 	pod := evictedPod(db, 0)
 	b := drainBench(t, 10, db, pod)
-	b.takeTurns(3)
+	b.runCycles(3)
 	rewrite(b, db, func(s *appsv1.StatefulSet) {
 		s.Annotations = map[string]string{v1alpha1.AnnotationOverride: v1alpha1.Order{At: b.clock.Now(), Now: true, Reason: "test"}.String()}
 	})
@@ -251,12 +251,12 @@ func TestARequestOnANodePreparesItsPodsWithoutTheSetting(t *testing.T) {
 	db.Annotations = map[string]string{v1alpha1.AnnotationPullFirst: "Never"}
 	pods := []*corev1.Pod{shop.OutdatedPod(shop.ReplicaSet("v1", 1), 0, "a"), shop.OutdatedPod(db, 0, "a"), shop.OutdatedPod(shop.DaemonSet(), 0, "a")}
 	b := requestBench(t, db, pods[0], pods[1], pods[2])
-	b.takeTurns(6)
+	b.runCycles(6)
 	b.wantStates("after the request", pods, pulling, "", "")
 	b.wantPullers("after the request", "b")
 	b.kubelet("b", "")
 	b.mustTake(2 * time.Hour) // a Job on the node may take that long
-	b.takeTurns(3)
+	b.runCycles(3)
 	b.wantReleased("long after the pull", pods[0], "Warm")
 	rewrite(b, readyNode("a"), gate.KeepNode)
 	b.wantStates("after the drain was cancelled", pods, "", "", "")
@@ -267,18 +267,18 @@ func TestARequestOutlastsMaxDrainHoldAndEndsAfterADay(t *testing.T) {
 	db := shop.StatefulSet()
 	pods := []*corev1.Pod{shop.OutdatedPod(db, 0, "a")}
 	b := requestBench(t, db, pods[0])
-	b.takeTurns(6)
+	b.runCycles(6)
 	b.kubelet("b", "failed to resolve image: docker.io/acme/web:v1: not found")
 	if said := b.newEventsAbout(reasonReplacementFailing); len(said) != 1 || !strings.Contains(said[0], "does not drain node a, because node b cannot pull") {
 		t.Errorf("Events: %q", said)
 	}
 	b.mustTake(pullfirst.RequestLasts - time.Hour)
-	b.takeTurns(3)
+	b.runCycles(3)
 	if mark, _ := gate.DeletionOf(b.current(pods[0])); mark.State != failing || mark.Failure.Class != "NotFound" {
 		t.Fatalf("after 23 hours the mark is %v, want it to say that the image is not found", mark)
 	}
 	b.mustTake(time.Hour)
-	b.takeTurns(3)
+	b.runCycles(3)
 	b.wantStates("after a day", pods, "")
 	b.wantPullers("after a day")
 }

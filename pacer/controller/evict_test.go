@@ -23,7 +23,7 @@ import (
 
 // pullRefused makes a pod one on n1 whose pull the registry refused.
 func pullRefused(p *corev1.Pod) {
-	gate.Release(p, gate.Letting{Mark: v1alpha1.ReleaseMark{Time: shop.Start}})
+	gate.Release(p, gate.ReleaseOptions{Mark: v1alpha1.ReleaseMark{Time: shop.Start}})
 	p.Spec.NodeName, p.Status.Phase = "n1", corev1.PodPending
 	p.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: p.Spec.Containers[0].Name, State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{
 		Reason: "ImagePullBackOff", Message: "Back-off pulling image: 429 Too Many Requests - Server message: toomanyrequests"}}}}
@@ -91,7 +91,7 @@ func TestARefusedPodMovesToANodeThatHasItsImage(t *testing.T) {
 	}
 	b.see()
 	gates := false
-	b.turn.mayGate = func() bool { return gates }
+	b.cycle.mayGate = func() bool { return gates }
 	pass()
 	b.pod(1) // the next one would start without a gate, and could be refused on n1 again
 	gates = true
@@ -128,30 +128,30 @@ func TestAnEvictionAppliesOnlyToThePodAsItWasJudged(t *testing.T) {
 	}
 }
 
-// The API server does not answer an eviction until the turn is over, as while client-go retries a 429.
-func TestASlowEvictionDoesNotDelayTheTurn(t *testing.T) {
+// The API server does not answer an eviction until the cycle is over, as while client-go retries a 429.
+func TestASlowEvictionDoesNotDelayTheCycle(t *testing.T) {
 	t.Parallel()
-	turnDone := make(chan struct{})
-	var turnCameFirst, hasDeadline bool
+	cycleDone := make(chan struct{})
+	var cycleCameFirst, hasDeadline bool
 	slow := interceptor.Funcs{SubResourceCreate: func(ctx context.Context, _ client.Client, _ string, _, _ client.Object, _ ...client.SubResourceCreateOption) error {
 		_, hasDeadline = ctx.Deadline()
 		select {
-		case <-turnDone:
-			turnCameFirst = true
-		case <-time.After(time.Minute): // only ends the test if the turn waits for the eviction
+		case <-cycleDone:
+			cycleCameFirst = true
+		case <-time.After(time.Minute): // only ends the test if the cycle waits for the eviction
 		}
 		return apierrors.NewTooManyRequests("the disruption budget is still being processed", 10)
 	}}
 	b := makeBench(t, slow, throttledBesideACache()...)
 	b.clock.Step(settled)
-	if _, err := b.turn.take(t.Context()); err != nil {
+	if _, err := b.cycle.run(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	close(turnDone)
-	b.turn.evictor.running.Wait()
-	b.turn.prober.Wait()
-	if !turnCameFirst || !hasDeadline {
-		t.Errorf("the turn ended before the eviction: %t; the eviction has a deadline: %t; want both", turnCameFirst, hasDeadline)
+	close(cycleDone)
+	b.cycle.evictor.running.Wait()
+	b.cycle.prober.Wait()
+	if !cycleCameFirst || !hasDeadline {
+		t.Errorf("the turn ended before the eviction: %t; the eviction has a deadline: %t; want both", cycleCameFirst, hasDeadline)
 	}
 	if failed := shop.Scrape(b.metrics)["pullpace_eviction_errors_total{}"]; failed != 1 {
 		t.Errorf("%v failed evictions are counted, want 1", failed)

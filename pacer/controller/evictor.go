@@ -24,7 +24,7 @@ import (
 // Retry-After: 10, and client-go would retry ten times.
 const evictionTimeout = 3 * time.Second
 
-// maxEvictionsInFlight bounds the load on the API server. Pods beyond it are chosen again in a later turn.
+// maxEvictionsInFlight bounds the load on the API server. Pods beyond it are chosen again in a later cycle.
 const maxEvictionsInFlight = 64
 
 // evictionNote returns the text of the Event on an evicted pod.
@@ -42,19 +42,19 @@ func evictionNote(e engine.Eviction) string {
 	}
 }
 
-// evictor carries out all evictions of the controller. It does so in the background, so that a slow answer delays no turn.
+// evictor carries out all evictions of the controller. It does so in the background, so that a slow answer delays no cycle.
 // It is safe for concurrent use.
 type evictor struct {
 	client  client.Client
 	events  recorder.EventRecorder
 	metrics *metrics.Metrics
-	tracker *tracking.Tracker // only for start, which runs in a turn
-	wake    func()            // asks for another turn soon
+	tracker *tracking.Tracker // only for start, which runs in a cycle
+	wake    func()            // asks for another cycle soon
 	running sync.WaitGroup
 
 	mu       sync.Mutex
 	inFlight map[core.PodID]bool
-	failures []engine.Event // for the next turn
+	failures []engine.Event // for the next cycle
 }
 
 func newEvictor(c client.Client, events recorder.EventRecorder, metrics *metrics.Metrics, tracker *tracking.Tracker, wake func()) *evictor {

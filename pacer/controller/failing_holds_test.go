@@ -46,7 +46,7 @@ func TestTheAPIServerKeepsAPodFromItsFailureUntilItsRelease(t *testing.T) {
 		t.Fatal(err)
 	}
 	*b = *b.restart()
-	b.takeTurns(2)
+	b.runCycles(2)
 	b.wantKeptByPolicy("after the upgrade of a version without the label", pods, true)
 
 	b.kubelet("c", "")
@@ -62,7 +62,7 @@ func TestAFailingDaemonSetHasAllOldPodsKeptUnlessItIsANetworkAgent(t *testing.T)
 		pods[2].Labels["pod-template-generation"] = "2"
 		pods[0].Spec.HostNetwork = hostNetwork
 		b := pullFirstBench(t, 10, nil, agent, pods[0], pods[1], pods[2])
-		b.takeTurns(3)
+		b.runCycles(3)
 		b.wantStates("before the failure", pods, pulling, "", "")
 		b.kubelet("a", noSuchTag)
 		b.wantKeptByPolicy("after the failure", pods, !hostNetwork, !hostNetwork, false)
@@ -75,7 +75,7 @@ func TestADaemonIsKeptThroughATaintButNotOnANodeThatIsNoLongerSelected(t *testin
 	agent.Spec.Template.Spec.NodeSelector = map[string]string{corev1.LabelHostname: "a"}
 	pods := []*corev1.Pod{keptPod(agent, agent, 0, "a")}
 	b := pullFirstBench(t, 10, nil, agent, pods[0])
-	b.takeTurns(3)
+	b.runCycles(3)
 	b.kubelet("a", noSuchTag)
 	rewrite(b, readyNode("a"), func(n *corev1.Node) {
 		n.Spec.Taints = []corev1.Taint{{Key: corev1.TaintNodeUnreachable, Effect: corev1.TaintEffectNoSchedule}}
@@ -90,17 +90,17 @@ func TestAnEvictedPrePullPodReturnsOnlyWhenTheDrainIsOver(t *testing.T) {
 	agent := shop.DaemonSet()
 	pods := []*corev1.Pod{keptPod(agent, agent, 0, "a")}
 	b := pullFirstBench(t, 10, nil, agent, pods[0])
-	b.takeTurns(3)
+	b.runCycles(3)
 	b.kubelet("a", noSuchTag)
 	b.cordon("a", true)
 	b.deletePod(b.pullers()[0])
 	for range 120 {
-		b.takeTurns(1)
+		b.runCycles(1)
 		b.wantPullers("during the drain")
 	}
 	b.wantStates("during the drain", pods, failing)
 	b.cordon("a", false)
-	b.takeTurns(15)
+	b.runCycles(15)
 	b.wantPullers("after the drain", "a")
 }
 
@@ -111,12 +111,12 @@ func TestAScaleDownReleasesOnlyTheSurplus(t *testing.T) {
 		old.Spec.Replicas = new(int32(0))
 		pods := []*corev1.Pod{keptPod(web, old, 0, "a"), keptPod(web, old, 1, "c")}
 		b := pullFirstBench(t, 10, nil, web, old, pods[0], pods[1])
-		b.takeTurns(3)
+		b.runCycles(3)
 		b.kubelet("a", noSuchTag)
 		rewrite(b, web, func(d *appsv1.Deployment) { d.Spec.Replicas = new(int32(1)) })
 		b.wantReleased(name, pods[1], string(pullfirst.ScaledDown))
 		b.deletePod(pods[1]) // the ReplicaSet's status still counts it
-		b.takeTurns(5)
+		b.runCycles(5)
 		b.wantKeptByPolicy(name, pods[:1], true)
 	}
 }
@@ -128,7 +128,7 @@ func TestAFailingHoldMovesToAnotherNodeUnlessAVolumeMayTieIt(t *testing.T) {
 	for _, each := range []*bench{b, tied} {
 		each.probesFind("")
 		each.kubelet("c", "dial tcp: lookup registry-1.docker.io: no such host")
-		each.takeTurns(12)
+		each.runCycles(12)
 	}
 	tied.wantPullers("with a volume claim", "c")
 	b.wantPullers("while the registry is sound", "a")
@@ -146,7 +146,7 @@ func TestAnImageThatIsGoneFromItsRegistryLeadsToTheNodeThatHasIt(t *testing.T) {
 	b := pullFirstBench(t, 10, nil, db, pod, warm)
 	b.probesFind(pullfirst.ImageMissing)
 	b.kubelet("c", noSuchTag)
-	b.takeTurns(15)
+	b.runCycles(15)
 	if mark, _ := gate.DeletionOf(b.current(pod)); mark.State != released || mark.Node != "d" {
 		t.Errorf("the mark is %v, want a release to node d", mark)
 	}
@@ -155,11 +155,11 @@ func TestAnImageThatIsGoneFromItsRegistryLeadsToTheNodeThatHasIt(t *testing.T) {
 // laneOfPrePull needs a pre-pull that waits.
 func (b *bench) laneOfPrePull() engine.Lane {
 	b.t.Helper()
-	holds := b.turn.engines.acting.Ask(b.clock.Now()).Holds
+	holds := b.cycle.engines.acting.Ask(b.clock.Now()).Holds
 	if len(holds) != 1 {
 		b.t.Fatalf("the holds are %+v, want one", holds)
 	}
-	group, _ := b.turn.objects.tracker.Group(holds[0].Group)
+	group, _ := b.cycle.objects.tracker.Group(holds[0].Group)
 	return group.Lane
 }
 
@@ -226,20 +226,20 @@ func TestARejectedReplacementIsReportedAndEndsWithTheRejection(t *testing.T) {
 	db := shop.StatefulSet()
 	pod := keptPod(db, db, 2, "c")
 	b := pullFirstBench(t, 10, nil, db, pod)
-	accepting := b.turn.inspector.preview
-	b.turn.inspector.preview = func(_ context.Context, request ruleset.PreviewRequest) (ruleset.Preview, error) {
+	accepting := b.cycle.inspector.preview
+	b.cycle.inspector.preview = func(_ context.Context, request ruleset.PreviewRequest) (ruleset.Preview, error) {
 		preview := request.Guess()
 		preview.Rejection = "no such ServiceAccount"
 		return preview, nil
 	}
-	b.takeTurns(20)
+	b.runCycles(20)
 	mark, _ := gate.DeletionOf(b.current(pod))
 	if said := b.newEventsAbout(reasonReplacementFailing); mark.State != failing || !mark.Expires() || len(said) != 1 || !strings.Contains(said[0], "no such ServiceAccount") {
 		t.Fatalf("mark %v, Events %q", mark, said)
 	}
 	b.wantKeptByPolicy("with a deadline", []*corev1.Pod{pod}, false)
-	b.turn.inspector.preview = accepting
-	b.takeTurns(15)
+	b.cycle.inspector.preview = accepting
+	b.runCycles(15)
 	b.kubelet("c", "")
 	b.wantReleased("once it is accepted and pulled", pod, "Warm")
 }
@@ -248,7 +248,7 @@ var errWebhookDown = apierrors.NewInternalError(errors.New("failed calling webho
 
 // intercept passes the controller's writes of pods through some functions from now on.
 func (b *bench) intercept(funcs interceptor.Funcs) {
-	b.turn.releaser.writer.client = interceptor.NewClient(b.client, funcs)
+	b.cycle.releaser.writer.client = interceptor.NewClient(b.client, funcs)
 }
 
 func TestAPrePullPodWhoseCreationFailedIsCreatedLater(t *testing.T) {
@@ -259,10 +259,10 @@ func TestAPrePullPodWhoseCreationFailedIsCreatedLater(t *testing.T) {
 	b.intercept(interceptor.Funcs{Create: func(context.Context, client.WithWatch, client.Object, ...client.CreateOption) error {
 		return errWebhookDown
 	}})
-	b.takeTurns(20)
+	b.runCycles(20)
 	b.wantStates("while the webhook is down", pods, queued)
 	b.intercept(interceptor.Funcs{})
-	b.takeTurns(20)
+	b.runCycles(20)
 	b.wantPullers("when it is back", "c")
 }
 
@@ -279,17 +279,17 @@ func TestAMarkThatCannotBeWrittenSuspendsNothingAndItsReleaseIsPublished(t *test
 			return errWebhookDown
 		},
 	})
-	b.takeTurns(6)
-	if b.turn.heart.Refusals != "" {
-		t.Errorf("during the pull, the heartbeat says %s", b.turn.heart.Refusals)
+	b.runCycles(6)
+	if b.cycle.lease.Refusals != "" {
+		t.Errorf("during the pull, the heartbeat says %s", b.cycle.lease.Refusals)
 	}
 	b.kubelet("c", "")
-	b.takeTurns(4)
-	if report := refusal.Parse(b.turn.heart.Refusals); len(report.Suspended) > 0 || !slices.Contains(report.Released, pod.UID) {
+	b.runCycles(4)
+	if report := refusal.Parse(b.cycle.lease.Refusals); len(report.Suspended) > 0 || !slices.Contains(report.Released, pod.UID) {
 		t.Errorf("after the pull, the heartbeat says %+v", report)
 	}
 	b.intercept(interceptor.Funcs{})
-	b.takeTurns(5)
+	b.runCycles(5)
 	b.wantReleased("when the webhook is back", pod, "Warm")
 }
 
@@ -304,22 +304,22 @@ func TestAnOldPodOutlastsAWebhookThatWouldKeepItsReplacementGated(t *testing.T) 
 		SubResourcePatch: shop.StatusTakesMetadata,
 	})
 	b.kubelet("b", "")
-	b.takeTurns(10)
-	if !gate.Kept(b.current(u.kept)) || b.turn.heart.Refusals != "" {
-		t.Errorf("the old pod is released; the heartbeat says %q", b.turn.heart.Refusals)
+	b.runCycles(10)
+	if !gate.Kept(b.current(u.kept)) || b.cycle.lease.Refusals != "" {
+		t.Errorf("the old pod is released; the heartbeat says %q", b.cycle.lease.Refusals)
 	}
 	b.intercept(interceptor.Funcs{})
-	b.takeTurns(5)
+	b.runCycles(5)
 	b.wantReleased("when the webhook is back", u.kept, "Warm")
 }
 
-// The writes hang until the test ends them, so a turn that waited for one would never return.
-func TestNoTurnWaitsForAWriteThatHangs(t *testing.T) {
+// The writes hang until the test ends them, so a cycle that waited for one would never return.
+func TestNoCycleWaitsForAWriteThatHangs(t *testing.T) {
 	t.Parallel()
 	_, pods, objects := threeKeptAgents()
 	b := pullFirstBench(t, 10, nil, objects...)
 	hanging, answer := make(chan time.Time, 100), make(chan struct{})
-	b.turn.releaser.writing.giveUp = func() <-chan time.Time { return hanging }
+	b.cycle.releaser.writing.giveUp = func() <-chan time.Time { return hanging }
 	b.intercept(interceptor.Funcs{
 		Create: func(ctx context.Context, c client.WithWatch, o client.Object, options ...client.CreateOption) error {
 			hanging <- time.Time{}
@@ -333,17 +333,17 @@ func TestNoTurnWaitsForAWriteThatHangs(t *testing.T) {
 	})
 	for range 6 {
 		b.clock.Step(time.Second)
-		if _, err := b.turn.take(t.Context()); err != nil {
+		if _, err := b.cycle.run(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		b.turn.prober.Wait()
-		b.turn.inspector.running.Wait()
+		b.cycle.prober.Wait()
+		b.cycle.inspector.running.Wait()
 	}
 	b.wantPullers("while the webhook hangs")
 	close(answer)
-	b.turn.releaser.writing.running.Wait()
-	b.turn.releaser.writing.giveUp = func() <-chan time.Time { return nil }
-	b.takeTurns(5)
+	b.cycle.releaser.writing.running.Wait()
+	b.cycle.releaser.writing.giveUp = func() <-chan time.Time { return nil }
+	b.runCycles(5)
 	b.wantPullers("after its answers", "a", "b", "c")
 	b.wantStates("after its answers", pods, pulling, pulling, pulling)
 }

@@ -28,7 +28,7 @@ const hubAccount = core.AccountID("docker.io/anonymous")
 // failedPull makes a pod one on node a whose pull fails with a message.
 func failedPull(reason, message string) func(*corev1.Pod) {
 	return func(p *corev1.Pod) {
-		gate.Release(p, gate.Letting{})
+		gate.Release(p, gate.ReleaseOptions{})
 		p.Spec.NodeName = "a"
 		p.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "app",
 			State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: reason, Message: message}}}}
@@ -50,7 +50,7 @@ func TestEveryTransitionOfABreakerIsTold(t *testing.T) {
 	t.Parallel()
 	b := makeBench(t, interceptor.Funcs{}, shop.Namespace(nil), shop.Policy(), shop.Budget(5), shop.Node("a"), shop.Pod(1, failedPull("ErrImagePull", limitMet)))
 	b.newEvents()
-	a := status.NewAlarms(b.client, b.events, b.turn.metrics)
+	a := status.NewAlarms(b.client, b.events, b.cycle.metrics)
 	cause := feedback.Cause{Class: feedback.Throttled}
 	until := shop.Start.Add(30 * time.Second)
 	steps := []struct {
@@ -68,7 +68,7 @@ func TestEveryTransitionOfABreakerIsTold(t *testing.T) {
 		{feedback.View{State: feedback.OK, Opened: 3}, nil},
 	}
 	for i, step := range steps {
-		a.Tell(t.Context(), b.turn.summary(breaker(step.view)))
+		a.Report(t.Context(), b.cycle.summary(breaker(step.view)))
 		said := b.newEvents()
 		if want := min(len(step.want), 1); len(said) != want {
 			t.Errorf("step %d: %d Events, want %d: %q", i, len(said), want, said)
@@ -94,13 +94,13 @@ func TestANewLeaderDoesNotTellAgain(t *testing.T) {
 	budget := shop.Budget(5)
 	budget.Status.Accounts = []v1alpha1.AccountStatus{{Account: string(hubAccount), Breaker: &v1alpha1.BreakerStatus{State: "paused", Cause: "a pull was throttled (429)"}}}
 	b := makeBench(t, interceptor.Funcs{}, shop.Namespace(nil), shop.Policy(), budget)
-	a := status.NewAlarms(b.client, b.events, b.turn.metrics)
+	a := status.NewAlarms(b.client, b.events, b.cycle.metrics)
 	a.Restore([]v1alpha1.PullBudget{*budget})
-	a.Tell(t.Context(), b.turn.summary(breaker(feedback.View{State: feedback.Paused, Opened: 1})))
+	a.Report(t.Context(), b.cycle.summary(breaker(feedback.View{State: feedback.Paused, Opened: 1})))
 	if said := b.newEvents(); len(said) != 0 {
 		t.Errorf("told again: %q", said)
 	}
-	a.Tell(t.Context(), b.turn.summary(breaker(feedback.View{State: feedback.OK, Opened: 1})))
+	a.Report(t.Context(), b.cycle.summary(breaker(feedback.View{State: feedback.OK, Opened: 1})))
 	if said := b.newEvents(); len(said) != 1 || !strings.Contains(said[0], "BreakerClosed") {
 		t.Errorf("told %q, want that it closed", said)
 	}
@@ -111,13 +111,13 @@ func TestAWorkloadIsToldThatItsImageFails(t *testing.T) {
 	b := makeBench(t, interceptor.Funcs{}, shop.Namespace(nil), shop.Policy(), shop.Budget(5), shop.Node("a"), shop.Deployment(),
 		shop.Pod(1, failedPull("ErrImagePull", noSuch)), shop.Pod(2, failedPull("ErrImagePull", noSuch)))
 	b.newEvents()
-	a := status.NewAlarms(b.client, b.events, b.turn.metrics)
+	a := status.NewAlarms(b.client, b.events, b.cycle.metrics)
 	fails := engine.Decision{Failing: []engine.Failing{
 		{Workload: "Deployment/shop/web", Revision: "v1", View: feedback.View{State: feedback.Paused, Cause: feedback.Cause{Class: feedback.NotFound, Failed: 5, Pods: 6}, Since: shop.Start}},
 		{Node: "a", View: feedback.View{State: feedback.Paused, Cause: feedback.Cause{Class: feedback.NotFound, Failed: 2, Pods: 2}, Since: shop.Start}},
 		{Workload: "Deployment/shop/gone", Revision: "v9", View: feedback.View{State: feedback.Paused}},
 	}}
-	a.Tell(t.Context(), b.turn.summary(fails))
+	a.Report(t.Context(), b.cycle.summary(fails))
 	said := b.newEvents()
 	if len(said) != 2 {
 		t.Fatalf("%d Events for two pods that fail, want one on the workload and one on the node: %q", len(said), said)
@@ -131,16 +131,16 @@ func TestAWorkloadIsToldThatItsImageFails(t *testing.T) {
 	if !strings.Contains(said[1], "Warning PullsFailing") {
 		t.Errorf("of the node it is said %q", said[1])
 	}
-	a.Tell(t.Context(), b.turn.summary(fails))
+	a.Report(t.Context(), b.cycle.summary(fails))
 	if again := b.newEvents(); len(again) != 0 {
 		t.Errorf("told again: %q", again)
 	}
 	fails.Failing[0].Proven = true
-	a.Tell(t.Context(), b.turn.summary(fails))
+	a.Report(t.Context(), b.cycle.summary(fails))
 	if proof := b.newEvents(); len(proof) != 1 {
 		t.Errorf("of the proof it is said %q, want one Event", proof)
 	}
-	a.Tell(t.Context(), b.turn.summary(engine.Decision{}))
+	a.Report(t.Context(), b.cycle.summary(engine.Decision{}))
 	said = b.newEvents()
 	slices.Sort(said)
 	if len(said) != 2 || !strings.HasPrefix(said[0], "Normal ImageRecovered") || !strings.HasPrefix(said[1], "Normal PullsRecovered") {
@@ -165,13 +165,13 @@ func TestOnePodShowsAPauseUntilALaterLeaderEndsIt(t *testing.T) {
 	pauses := status.NewPauses(b.client)
 	for _, want := range []string{v1alpha1.ReasonPullsFailing, v1alpha1.ReasonBadImage} {
 		paused := engine.FailingRollout{Workload: "Deployment/shop/web", Revision: "v1", Paused: true, Proven: want == v1alpha1.ReasonBadImage}
-		pauses.Show(t.Context(), b.turn.objects.tracker, engine.Decision{At: shop.Start, Rollouts: []engine.FailingRollout{paused}})
+		pauses.Show(t.Context(), b.cycle.objects.tracker, engine.Decision{At: shop.Start, Rollouts: []engine.FailingRollout{paused}})
 		if got := shown(); !slices.Equal(got, []string{want}) {
 			t.Errorf("the pods show %q, want %s once", got, want)
 		}
 	}
 	b = b.restart()
-	status.NewPauses(b.client).Show(t.Context(), b.turn.objects.tracker, engine.Decision{At: shop.Start})
+	status.NewPauses(b.client).Show(t.Context(), b.cycle.objects.tracker, engine.Decision{At: shop.Start})
 	if got := shown(); len(got) > 0 {
 		t.Errorf("after the pause, the pods show %q", got)
 	}
@@ -180,7 +180,7 @@ func TestOnePodShowsAPauseUntilALaterLeaderEndsIt(t *testing.T) {
 func TestAHoldSaysWhichFailuresCausedIt(t *testing.T) {
 	t.Parallel()
 	b := makeBench(t, interceptor.Funcs{}, shop.Namespace(nil), shop.Policy(), shop.Budget(5), shop.Node("a"), shop.Deployment(), shop.Pod(1, failedPull("ErrImagePull", noSuch)), shop.Pod(2))
-	pods := b.turn.objects.tracker.FailingPulls()
+	pods := b.cycle.objects.tracker.FailingPulls()
 	if len(pods) != 1 {
 		t.Fatalf("%d pulls fail, want 1", len(pods))
 	}
@@ -194,7 +194,7 @@ func TestAHoldSaysWhichFailuresCausedIt(t *testing.T) {
 	}
 	for reason, want := range cases {
 		h := engine.Hold{Group: group, Count: 1, Reason: reason, Account: hubAccount, Need: 1}
-		causes, _ := b.turn.explainer.Causes(b.turn.objects.tracker, d, []engine.Hold{h})
+		causes, _ := b.cycle.explainer.Causes(b.cycle.objects.tracker, d, []engine.Hold{h})
 		got := wording.Hold("pod", h, causes[0])
 		for _, part := range want {
 			if !strings.Contains(got, part) {
@@ -207,7 +207,7 @@ func TestAHoldSaysWhichFailuresCausedIt(t *testing.T) {
 // anyGroup returns the group of some pods that are held or start.
 func anyGroup(t *testing.T, b *bench) core.GroupID {
 	t.Helper()
-	d := b.turn.engines.acting.Decide(shop.Start)
+	d := b.cycle.engines.acting.Decide(shop.Start)
 	for _, r := range d.Releases {
 		return r.Group
 	}
@@ -232,7 +232,7 @@ func TestFailuresAreCountedByClass(t *testing.T) {
 		t.Fatal(err)
 	}
 	b.see()
-	for range 2 { // the second turn sees nothing new
+	for range 2 { // the second cycle sees nothing new
 		if err := b.take(time.Second); err != nil {
 			t.Fatal(err)
 		}
@@ -263,7 +263,7 @@ func TestAnEventTellsWhyAPullFails(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if f := b.turn.objects.tracker.FailingPulls(); len(f) != 1 || f[0].Class != feedback.NotFound {
+	if f := b.cycle.objects.tracker.FailingPulls(); len(f) != 1 || f[0].Class != feedback.NotFound {
 		t.Errorf("failing %+v, want one that the newest Event calls NotFound", f)
 	}
 }
@@ -275,10 +275,10 @@ func TestOnlyWhatIsHeldIsToldThatItIs(t *testing.T) {
 	shadow.Spec.Mode = v1alpha1.Shadow
 	b := makeBench(t, interceptor.Funcs{}, shop.Namespace(nil), shadow, shop.Budget(5), shop.Node("a"), shop.Deployment(), shop.Pod(1, failedPull("ErrImagePull", noSuch)))
 	b.newEvents()
-	a := status.NewAlarms(b.client, b.events, b.turn.metrics)
-	a.Tell(t.Context(), b.turn.summary(engine.Decision{Failing: []engine.Failing{{Workload: "Deployment/shop/web", Revision: "v1",
+	a := status.NewAlarms(b.client, b.events, b.cycle.metrics)
+	a.Report(t.Context(), b.cycle.summary(engine.Decision{Failing: []engine.Failing{{Workload: "Deployment/shop/web", Revision: "v1",
 		View: feedback.View{State: feedback.Paused, Cause: feedback.Cause{Class: feedback.NotFound}}}}}))
-	a.Tell(t.Context(), b.turn.summary(engine.Decision{}))
+	a.Report(t.Context(), b.cycle.summary(engine.Decision{}))
 	if said := b.newEvents(); len(said) != 0 {
 		t.Errorf("told %q, want nothing", said)
 	}
@@ -297,8 +297,8 @@ func (b *bench) breaker() v1alpha1.BreakerStatus {
 	return *budget.Status.Accounts[0].Breaker
 }
 
-// takeTurnsFor takes a turn each second for some time.
-func (b *bench) takeTurnsFor(d time.Duration) {
+// takeCyclesFor runs a cycle each second for some time.
+func (b *bench) takeCyclesFor(d time.Duration) {
 	b.t.Helper()
 	for range int(d / time.Second) {
 		if err := b.take(time.Second); err != nil {
@@ -324,7 +324,7 @@ func throttledCluster(t *testing.T) *bench {
 func TestAThrottledPullPausesTheAccount(t *testing.T) {
 	t.Parallel()
 	b := throttledCluster(t)
-	b.takeTurnsFor(30 * time.Second)
+	b.takeCyclesFor(30 * time.Second)
 	if held := b.held(2, 3, 4); len(held) != 3 {
 		t.Errorf("held %v while the registry asks for a minute, want all three", held)
 	}
@@ -345,10 +345,10 @@ func TestAThrottledPullPausesTheAccount(t *testing.T) {
 func TestAPausedAccountStaysPausedForTheNextLeader(t *testing.T) {
 	t.Parallel()
 	b := throttledCluster(t)
-	b.takeTurnsFor(10 * time.Second)
+	b.takeCyclesFor(10 * time.Second)
 	before := b.breaker()
 	next := b.restart()
-	next.takeTurnsFor(20 * time.Second)
+	next.takeCyclesFor(20 * time.Second)
 	if held := next.held(2, 3, 4); len(held) != 3 {
 		t.Errorf("held %v by the next leader, want all three", held)
 	}
@@ -379,10 +379,10 @@ func (b *bench) resumeBudget(reason string) {
 func TestResumeClosesTheBreakerOfAnAccount(t *testing.T) {
 	t.Parallel()
 	b := throttledCluster(t)
-	b.takeTurnsFor(10 * time.Second)
+	b.takeCyclesFor(10 * time.Second)
 	b.newEvents()
 	b.resumeBudget("the registry is back")
-	b.takeTurnsFor(10 * time.Second)
+	b.takeCyclesFor(10 * time.Second)
 	if held := b.held(2, 3, 4); len(held) != 0 {
 		t.Errorf("held %v after a person ordered to go on, want none", held)
 	}
@@ -413,9 +413,9 @@ func TestABadTagHoldsItsRevisionAlone(t *testing.T) {
 	b := makeBench(t, interceptor.Funcs{}, shop.Namespace(nil), shop.Policy(), shop.Budget(50), shop.Node("a"), shop.Node("b"), shop.Deployment(),
 		shop.Pod(1, failedPull("ErrImagePull", noSuch)), other)
 	b.registry.missing = "docker.io/acme/web:1"
-	b.takeTurnsFor(2 * time.Second) // the registry is asked
+	b.takeCyclesFor(2 * time.Second) // the registry is asked
 	b.createPods(shop.Pod(2), shop.Pod(3))
-	b.takeTurnsFor(20 * time.Second)
+	b.takeCyclesFor(20 * time.Second)
 	if held := b.held(2, 3); len(held) != 2 {
 		t.Errorf("held %v of the revision whose image is missing, want both", held)
 	}

@@ -17,7 +17,7 @@ import (
 	"github.com/pullpace/pace/pacer/kube/inspect"
 )
 
-// watchdog watches on every replica whether turns complete. While they do not, admission holds nothing new, because
+// watchdog watches on every replica whether cycles complete. While they do not, admission holds nothing new, because
 // nobody would release it, and the watchdog ends holds whose hold-until has passed. Otherwise the engine ends them, in
 // its order and as the limit refills. A watchdog is safe for concurrent use.
 type watchdog struct {
@@ -37,11 +37,11 @@ func (w *watchdog) Start(ctx context.Context) error {
 	return inspect.Repeat(ctx, time.Second, "heartbeat not read, or expired hold not ended", w.look)
 }
 
-// look reads the heartbeat and ends one expired hold if turns do not complete. One a second is enough: if all ended at
+// look reads the heartbeat and ends one expired hold if cycles do not complete. One a second is enough: if all ended at
 // once, all their pods would pull at once.
 func (w *watchdog) look(ctx context.Context) error {
 	err := w.heartbeat.Read(ctx, w.client, heartbeatKey(w.namespace), w.clock.Now())
-	if w.turnsComplete() {
+	if w.cyclesComplete() {
 		return err
 	}
 	freed, freeErr := w.failsafe.FreeDue(ctx)
@@ -54,7 +54,7 @@ func (w *watchdog) look(ctx context.Context) error {
 	return errors.Join(err, freeErr)
 }
 
-func (w *watchdog) turnsComplete() bool { return w.heartbeat.Fresh(w.clock.Now()) }
+func (w *watchdog) cyclesComplete() bool { return w.heartbeat.Fresh(w.clock.Now()) }
 
 func heartbeatKey(namespace string) client.ObjectKey {
 	return client.ObjectKey{Namespace: namespace, Name: v1alpha1.Heartbeat}

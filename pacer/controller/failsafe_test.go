@@ -14,9 +14,9 @@ import (
 	"github.com/pullpace/pace/test/shop"
 )
 
-// makeWatchdog returns the watchdog of a replica that takes no turns.
+// makeWatchdog returns the watchdog of a replica that takes no cycles.
 func (b *bench) makeWatchdog() *watchdog {
-	return &watchdog{client: b.client, clock: b.clock, namespace: v1alpha1.Namespace, failsafe: failsafe.Beside(b.client, b.events, b.clock), metrics: b.turn.metrics}
+	return &watchdog{client: b.client, clock: b.clock, namespace: v1alpha1.Namespace, failsafe: failsafe.Beside(b.client, b.events, b.clock), metrics: b.cycle.metrics}
 }
 
 func TestEveryReplicaHonoursTheBoundOfAHold(t *testing.T) {
@@ -34,7 +34,7 @@ func TestEveryReplicaHonoursTheBoundOfAHold(t *testing.T) {
 	}
 	look(1, 2, 3) // no hold is overdue
 	b.clock.Step(2 * time.Hour)
-	if err := b.turn.heart.Beat(t.Context(), b.clock.Now()); err != nil {
+	if err := b.cycle.lease.Beat(t.Context(), b.clock.Now()); err != nil {
 		t.Fatal(err)
 	}
 	look(1, 2, 3) // turns complete: the engine lets them go in its order
@@ -48,11 +48,11 @@ func TestEveryReplicaHonoursTheBoundOfAHold(t *testing.T) {
 	}
 }
 
-// No turn is completed, so the watchdog of any replica ends the holds.
+// No cycle is completed, so the watchdog of any replica ends the holds.
 func TestEveryReplicaHonoursTheBoundOfANode(t *testing.T) {
 	t.Parallel()
 	b := makeBench(t, interceptor.Funcs{}, scaleUp(1, fourNewNodes()...)...)
-	b.takeTurns(1)
+	b.runCycles(1)
 	b.clock.Step(heartbeat.Fresh)
 	follower := b.makeWatchdog()
 	look := func(want ...string) {

@@ -21,7 +21,7 @@ import (
 	"github.com/pullpace/pace/pacer/kube/workload"
 )
 
-// feed collects what changes in the cluster between two turns. If an object changes more than once, the turn
+// feed collects what changes in the cluster between two cycles. If an object changes more than once, the cycle
 // sees its last state only. It is safe for concurrent use.
 type feed struct {
 	place map[string]int // of each kind in changeOrder
@@ -45,7 +45,7 @@ type change struct {
 	object client.Object // a pod may be packed
 	gone   bool
 	gated  bool // it is a held pod
-	// mostServed is the state of a ReplicaSet in which most of its pods were ready, among those since the last turn. Without
+	// mostServed is the state of a ReplicaSet in which most of its pods were ready, among those since the last cycle. Without
 	// it, a drain right after a rollout would hide that all pods had served, and their successors would wait as new pods do.
 	mostServed *appsv1.ReplicaSet
 }
@@ -58,7 +58,7 @@ func newFeed() *feed {
 	return &feed{place: place, changes: map[changeKey]change{}, signal: make(chan struct{}, 1)}
 }
 
-// wake makes the next turn begin soon.
+// wake makes the next cycle begin soon.
 func (f *feed) wake() {
 	select {
 	case f.signal <- struct{}{}:
@@ -66,7 +66,7 @@ func (f *feed) wake() {
 	}
 }
 
-// see notes that an object came (before is nil), changed, or went (after is nil). It wakes the turn if that is news.
+// see notes that an object came (before is nil), changed, or went (after is nil). It wakes the cycle if that is news.
 func (f *feed) see(before, after client.Object) {
 	f.put(cmp.Or(after, before), after == nil)
 	if isNews(before, after) {
@@ -92,7 +92,7 @@ func (f *feed) put(object client.Object, gone bool) {
 	f.changes[next.changeKey] = next
 }
 
-// maxPullsInFeed bounds what a flood of Events can make the controller keep between two turns.
+// maxPullsInFeed bounds what a flood of Events can make the controller keep between two cycles.
 const maxPullsInFeed = 1 << 15
 
 // seePull notes what a kubelet's Event says of a pull.
@@ -124,7 +124,7 @@ func (f *feed) takeOrders() []client.Object {
 	return ordered
 }
 
-// take returns what changed since the last call, in the order in which the turn needs it.
+// take returns what changed since the last call, in the order in which the cycle needs it.
 func (f *feed) take() []change {
 	f.mu.Lock()
 	changes := f.changes
@@ -138,7 +138,7 @@ func (f *feed) take() []change {
 }
 
 // withLastStates puts the last state of a pre-pull pod before its deletion. Such a pod is deleted as soon as it has its images,
-// and a turn that saw only the deletion would take the pull for abandoned.
+// and a cycle that saw only the deletion would take the pull for abandoned.
 func withLastStates(changes []change) []change {
 	out := make([]change, 0, len(changes))
 	for _, c := range changes {
@@ -170,7 +170,7 @@ func comparePods(a, b change) int {
 	return cmp.Or(cmp.Compare(rank(a), rank(b)), podA.GetCreationTimestamp().Compare(podB.GetCreationTimestamp().Time))
 }
 
-// isNews reports whether a turn may decide otherwise after a change. It ignores heartbeats of nodes, as a large cluster
+// isNews reports whether a cycle may decide otherwise after a change. It ignores heartbeats of nodes, as a large cluster
 // has many a second, and what Pace itself writes about nodes, PullBudgets and PacePolicies.
 func isNews(before, after client.Object) bool {
 	if before == nil || after == nil || before.GetUID() != after.GetUID() {

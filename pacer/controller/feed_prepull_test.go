@@ -11,7 +11,7 @@ import (
 	"github.com/pullpace/pace/test/shop"
 )
 
-func TestATurnSeesThePullOfAPrePullPodThatIsAlreadyDeleted(t *testing.T) {
+func TestACycleSeesThePullOfAPrePullPodThatIsAlreadyDeleted(t *testing.T) {
 	t.Parallel()
 	pulling := shop.Pod(1)
 	pulling.OwnerReferences = []metav1.OwnerReference{{APIVersion: v1alpha1.GroupVersion().String(), Kind: inspect.PrePullKind, Controller: new(true)}}

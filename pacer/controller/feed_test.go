@@ -18,8 +18,8 @@ import (
 	"github.com/pullpace/pace/test/shop"
 )
 
-// A turn sees every change of a node, but a mere heartbeat does not wake it.
-func TestAHeartbeatWaitsForTheNextTurn(t *testing.T) {
+// A cycle sees every change of a node, but a mere heartbeat does not wake it.
+func TestAHeartbeatWaitsForTheNextCycle(t *testing.T) {
 	t.Parallel()
 	cases := map[string]struct {
 		edit func(*corev1.Node)
@@ -60,8 +60,8 @@ func TestAHeartbeatWaitsForTheNextTurn(t *testing.T) {
 	}
 }
 
-// Pace writes what it knows into the status of PullBudgets every few seconds. A turn for each would write again.
-func TestOnlyRulesAndOrdersOnABudgetWakeTheTurn(t *testing.T) {
+// Pace writes what it knows into the status of PullBudgets every few seconds. A cycle for each would write again.
+func TestOnlyRulesAndOrdersOnABudgetWakeTheCycle(t *testing.T) {
 	t.Parallel()
 	cases := map[string]struct {
 		edit func(*v1alpha1.PullBudget)
@@ -83,7 +83,7 @@ func TestOnlyRulesAndOrdersOnABudgetWakeTheTurn(t *testing.T) {
 	}
 }
 
-// seeChange shows a change to a new feed, and checks whether that wakes the turn.
+// seeChange shows a change to a new feed, and checks whether that wakes the cycle.
 func seeChange(t *testing.T, before, after client.Object, wake bool) *feed {
 	t.Helper()
 	f := newFeed()
@@ -99,7 +99,7 @@ func TestTheFeedKeepsTheLastStateAndTheOrder(t *testing.T) {
 	f := newFeed()
 	f.put(shop.Pod(2), false)
 	f.put(shop.Pod(1), false)
-	f.put(shop.Pod(3, func(p *corev1.Pod) { gate.Release(p, gate.Letting{}) }), false)
+	f.put(shop.Pod(3, func(p *corev1.Pod) { gate.Release(p, gate.ReleaseOptions{}) }), false)
 	f.put(shop.Pod(4), false)
 	f.put(shop.Pod(4), true)
 	f.put(shop.Node("n1"), false)
@@ -133,7 +133,7 @@ func ordering(action, annotation, person string, after time.Duration) func(clien
 	}
 }
 
-// A turn sees only the last state of an object, but people are told of every order.
+// A cycle sees only the last state of an object, but people are told of every order.
 func TestOrdersOfOneMomentAreAllRecorded(t *testing.T) {
 	t.Parallel()
 	f := newFeed()

@@ -41,13 +41,13 @@ func foreignGate(p *corev1.Pod) {
 // bench runs a turn on a cluster in memory, with a clock that the test moves.
 type bench struct {
 	t        *testing.T
-	turn     *turn
+	cycle    *cycle
 	client   client.WithWatch
 	clock    *clocktesting.FakeClock
 	events   *events.FakeRecorder
 	registry *fakeRegistry
 	gate     *argo.Gate
-	// rollouts has seen the same objects of Argo as the turn.
+	// rollouts has seen the same objects of Argo as the cycle.
 	rollouts *argo.Watch
 	trace    *tape.Tape
 	metrics  *prometheus.Registry
@@ -114,32 +114,32 @@ func startBenchWith(t *testing.T, c client.WithWatch, clk *clocktesting.FakeCloc
 	options.Identity = "test"
 	recorder, metricsRegistry, registry := events.NewFakeRecorder(1000), prometheus.NewRegistry(), &fakeRegistry{manifests: 1}
 	m, trace := metrics.New(metricsRegistry), tape.New(math.MaxInt, func() int { return 0 })
-	turn := newTurn(turnConfig{
+	cycle := newCycle(cycleConfig{
 		Options: options, client: c, live: c, clock: clk, events: recorder, metrics: m,
 		engine:     tape.NewEngine(engine.Config{}, "test", trace),
 		registries: func(context.Context, *v1alpha1.PullBudget) (readings.Asker, error) { return registry, nil },
 		logins:     func(context.Context, string) ([]string, error) { return nil, nil },
 		autoscaler: func() bool { return false },
 	})
-	turn.releaser.writing.giveUp = func() <-chan time.Time { return nil } // real time does not count
-	turn.rights.client, turn.budgets.Client = allowing{c}, allowing{c}
-	rollouts := argo.NewWatch(turn.steps.questions.Allowed, m.Bypassed)
-	b := &bench{t: t, turn: turn, client: c, clock: clk, events: recorder, registry: registry, trace: trace, metrics: metricsRegistry, trimmer: tracking.NewTrimmer(),
-		rollouts: rollouts, gate: argo.NewGate(turn.steps.questions, rollouts, c, m.GateAnswered)}
+	cycle.releaser.writing.giveUp = func() <-chan time.Time { return nil } // real time does not count
+	cycle.permissions.client, cycle.budgets.Client = allowing{c}, allowing{c}
+	rollouts := argo.NewWatch(cycle.steps.questions.Allowed, m.Bypassed)
+	b := &bench{t: t, cycle: cycle, client: c, clock: clk, events: recorder, registry: registry, trace: trace, metrics: metricsRegistry, trimmer: tracking.NewTrimmer(),
+		rollouts: rollouts, gate: argo.NewGate(cycle.steps.questions, rollouts, c, m.GateAnswered)}
 	t.Cleanup(b.playBack)
 	b.see()
-	if err := b.turn.begin(t.Context()); err != nil {
+	if err := b.cycle.begin(t.Context()); err != nil {
 		t.Fatalf("begin: %v", err)
 	}
 	return b
 }
 
-// see shows everything in the cluster to the turn, as informers would.
+// see shows everything in the cluster to the cycle, as informers would.
 func (b *bench) see() {
 	b.t.Helper()
 	for _, kind := range watchedKinds() {
 		for _, object := range b.list(kind) {
-			b.turn.feed.put(b.cached(object), false)
+			b.cycle.feed.put(b.cached(object), false)
 		}
 	}
 }
@@ -180,7 +180,7 @@ func (b *bench) list(kindOfObjects client.Object) (out []client.Object) {
 	return out
 }
 
-// take lets some time pass and takes a turn. The next turn sees what came of it.
+// take lets some time pass and runs a cycle. The next cycle sees what came of it.
 func (b *bench) take(d time.Duration) error {
 	b.t.Helper()
 	return b.takeIn(b.t.Context(), d)
@@ -190,12 +190,12 @@ func (b *bench) take(d time.Duration) error {
 func (b *bench) takeIn(ctx context.Context, d time.Duration) error {
 	b.t.Helper()
 	b.clock.Step(d)
-	_, err := b.turn.take(ctx)
-	b.turn.prober.Wait()
-	b.turn.hinter.running.Wait()
-	b.turn.inspector.running.Wait()
-	b.turn.evictor.running.Wait()
-	b.turn.deletions.background.running.Wait()
+	_, err := b.cycle.run(ctx)
+	b.cycle.prober.Wait()
+	b.cycle.hinter.running.Wait()
+	b.cycle.inspector.running.Wait()
+	b.cycle.evictor.running.Wait()
+	b.cycle.deletions.background.running.Wait()
 	b.see()
 	return err
 }
@@ -248,7 +248,7 @@ func (allowing) Create(_ context.Context, o client.Object, _ ...client.CreateOpt
 	return nil
 }
 
-// playBack reads the recorded calls as another process would, and decides them again. So every test of turns also
+// playBack reads the recorded calls as another process would, and decides them again. So every test of cycles also
 // tests the trace.
 func (b *bench) playBack() {
 	b.t.Helper()

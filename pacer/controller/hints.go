@@ -18,7 +18,7 @@ import (
 // Pace reads the Events of few pods, and directly: a cache of all Events in a cluster costs more than that.
 const (
 	hintsPerSecond = 2
-	hintsAtOnce    = 10 // pods in one turn
+	hintsAtOnce    = 10 // pods in one cycle
 )
 
 // hinter reads in Events why pulls failed if the status of the pod does not say. An Event is only a hint: it may
@@ -28,7 +28,7 @@ type hinter struct {
 	wake    func()
 	limiter *rate.Limiter
 	running sync.WaitGroup
-	// hints wait for the next turn. If it is full, further hints are dropped.
+	// hints wait for the next cycle. If it is full, further hints are dropped.
 	hints chan tracking.Hint
 }
 

@@ -46,7 +46,7 @@ func TestThePullBudgetCountsHeldPodsAndTheirConditionsDoNot(t *testing.T) {
 		if err := b.client.Delete(t.Context(), gone); err != nil {
 			t.Fatal(err)
 		}
-		b.turn.feed.put(gone, true)
+		b.cycle.feed.put(gone, true)
 	}
 	b.mustTake(3 * time.Second)
 	if holds := b.storedHolds(); holds != nil {

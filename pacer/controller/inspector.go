@@ -20,7 +20,7 @@ const (
 )
 
 // inspector asks the API server and the registries about the replacements of kept pods. Both may be slow, so it works beside the
-// turns. Only the turn calls it.
+// cycles. Only the cycle calls it.
 type inspector struct {
 	preview func(context.Context, ruleset.PreviewRequest) (ruleset.Preview, error)
 	probe   func(context.Context, deletions.ProbeRequest) (deletions.ProbeResult, error)
@@ -46,7 +46,7 @@ type inspectionAnswer struct {
 	err      error
 }
 
-// ask begins the inspections that are not under way. The tracker repeats those for which there is no room. Dry runs need the
+// ask begins the inspections that are not under way. The tracker repeats those for which there is no capacity. Dry runs need the
 // permission to pre-pull.
 func (i *inspector) ask(ctx context.Context, held deletions.Result, mayPrePull bool) {
 	for _, request := range held.Previews {

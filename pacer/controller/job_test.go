@@ -61,7 +61,7 @@ func (b *bench) wantReleasedAsRepairs(pods ...int) {
 	}
 }
 
-func TestPodsOfAJobWithADeadlineAreReleasedInTheFirstTurn(t *testing.T) {
+func TestPodsOfAJobWithADeadlineAreReleasedInTheFirstCycle(t *testing.T) {
 	t.Parallel()
 	pausedJob := func(j *batchv1.Job) { j.Annotations = pausedBudget().Annotations }
 	// 24a40cb7 extended a deadline of 40 s like this, and gated the pods for a day.

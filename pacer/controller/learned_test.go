@@ -42,18 +42,18 @@ func TestALearnedLimitSurvivesARestart(t *testing.T) {
 	b.registry.answer = quota.Observation{Status: 200}
 	for range 10 { // one answer without a limit does not show that the registry has none
 		b.clock.Step(time.Minute)
-		b.takeTurns(1)
+		b.runCycles(1)
 	}
 	for i := range 2 {
 		b.createPods(shop.Pod(i, func(p *corev1.Pod) {
-			gate.Release(p, gate.Letting{})
+			gate.Release(p, gate.ReleaseOptions{})
 			p.Spec.NodeName = fmt.Sprint("n", i)
 		}))
-		b.takeTurns(1)
+		b.runCycles(1)
 		b.editPodStatus(i, failedPull("ErrImagePull", "429 Too Many Requests"))
 		b.see()
 	}
-	b.takeTurns(3)
+	b.runCycles(3)
 	learned := b.hubStatus().Accounts[0].Learned
 	if learned == nil || learned.Strain != "Throttled" || learned.MaxInFlight == 0 || learned.FailedPulls == 0 {
 		t.Fatalf("learned %+v, want a bound because of 429s", learned)
@@ -69,7 +69,7 @@ func TestALearnedLimitSurvivesARestart(t *testing.T) {
 
 	b = b.restart()
 	b.registry.answer = quota.Observation{Status: 200}
-	b.takeTurns(3)
+	b.runCycles(3)
 	if diff := cmp.Diff(learned, b.hubStatus().Accounts[0].Learned); diff != "" {
 		t.Errorf("learned (-before +after the restart):\n%s", diff)
 	}
@@ -80,7 +80,7 @@ func TestALearnedLimitSurvivesARestart(t *testing.T) {
 	for _, i := range burst {
 		b.createPods(shop.Pod(i, func(p *corev1.Pod) { p.Spec.Containers[0].Image = fmt.Sprint("acme/web:", i) }))
 	}
-	b.takeTurns(4)
+	b.runCycles(4)
 	held := b.held(burst...)
 	if started := len(burst) - len(held); started != int(learned.MaxInFlight) {
 		t.Fatalf("%d pods started, want %d", started, learned.MaxInFlight)
@@ -94,7 +94,7 @@ func TestALearnedLimitSurvivesARestart(t *testing.T) {
 			t.Errorf("condition %+v does not tell of the learned limit", c)
 		}
 	}
-	b.turn.explainer.Flush(t.Context())
+	b.cycle.explainer.Flush(t.Context())
 	why := b.pod(held[0]).Status.Conditions[0]
 	if why.Reason != "RegistryBusy" || !strings.HasPrefix(why.Message, "Docker Hub throttled pulls (429), so Pace limits concurrent pulls; ") || strings.Contains(why.Message, "expected") {
 		t.Errorf("the pod is held for %s: %s", why.Reason, why.Message)
@@ -132,7 +132,7 @@ func makeOutageBench(t *testing.T, downFor time.Duration, learn bool) *bench {
 	b := makeBench(t, interceptor.Funcs{}, shop.Namespace(nil), policy, budget, makeNodePool(), node, pod)
 	b.registry.answer = quota.Observation{Status: 503}
 	b.seePools()
-	b.takeTurns(2)
+	b.runCycles(2)
 	return b
 }
 
@@ -150,7 +150,7 @@ func TestAnOutagePausesReplacementsForAnHour(t *testing.T) {
 		t.Errorf("the Events do not say why and until when:\n%s", said)
 	}
 	b.clock.Step(10 * time.Minute)
-	b.takeTurns(1)
+	b.runCycles(1)
 	if paused(b) || b.breaker().State == "ok" {
 		t.Errorf("after an hour: paused %t, circuit breaker %s; want the pause to end during the outage", paused(b), b.breaker().State)
 	}
@@ -159,7 +159,7 @@ func TestAnOutagePausesReplacementsForAnHour(t *testing.T) {
 	}
 	b = b.restart()
 	b.seePools()
-	b.takeTurns(2)
+	b.runCycles(2)
 	if paused(b) {
 		t.Error("the next leader pauses again")
 	}

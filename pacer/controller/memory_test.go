@@ -61,7 +61,7 @@ func BenchmarkMemory(b *testing.B) {
 // memoryUse is in bytes.
 type memoryUse struct{ live, peak uint64 }
 
-// lead runs all parts of the controller until it has completed a turn and is ready, and returns its memory then.
+// lead runs all parts of the controller until it has completed a cycle and is ready, and returns its memory then.
 func lead(t testing.TB, cluster largeCluster) (used memoryUse) {
 	t.Helper()
 	const beat = "apis/coordination.k8s.io/v1/namespaces/pullpace-system/leases/" + v1alpha1.Heartbeat

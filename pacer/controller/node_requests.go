@@ -21,19 +21,19 @@ import (
 )
 
 // requestNodes marks the held pods for which an autoscaler is to add nodes, and unmarks the others. What there is no time for is
-// written by the next turn, which these writes cause.
+// written by the next cycle, which these writes cause.
 func (r *releaser) requestNodes(ctx context.Context, d engine.Decision) {
 	tracker := r.engines.tracker
-	unseen := map[core.PodID]string{}
+	uncached := map[core.PodID]string{}
 	requests := slices.DeleteFunc(tracker.NodeRequests(d), func(request tracking.NodeRequest) bool {
 		id := inspect.PodID(request.Pod)
-		version, written := r.unseenMarks[id]
+		version, written := r.uncachedMarks[id]
 		if written = written && version == request.Pod.ResourceVersion; written {
-			unseen[id] = version
+			uncached[id] = version
 		}
 		return written
 	})
-	r.unseenMarks = unseen
+	r.uncachedMarks = uncached
 	deadline := r.clock.Now().Add(engine.WritesWithin)
 	tried := make([]bool, len(requests))
 	errs := make([]error, len(requests))
@@ -46,7 +46,7 @@ func (r *releaser) requestNodes(ctx context.Context, d engine.Decision) {
 		switch err := errs[i]; {
 		case !tried[i]:
 		case err == nil, apierrors.IsConflict(err), apierrors.IsNotFound(err):
-			unseen[inspect.PodID(request.Pod)] = request.Pod.ResourceVersion
+			uncached[inspect.PodID(request.Pod)] = request.Pod.ResourceVersion
 		case isRefusal(err):
 			if events := tracker.NodeRequestRefused(request.Group); len(events) > 0 {
 				r.engines.observe(r.clock.Now(), events...)

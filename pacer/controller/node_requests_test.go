@@ -25,7 +25,7 @@ func threeHeldPods(t *testing.T, funcs interceptor.Funcs) *bench {
 func (b *bench) requestNodesFor(pods int) []int {
 	b.t.Helper()
 	d := engine.Decision{ID: "d", At: shop.Start, Holds: []engine.Hold{{Group: webGroup(b), Count: 3, NodesFor: pods}}}
-	b.turn.releaser.requestNodes(b.t.Context(), d)
+	b.cycle.releaser.requestNodes(b.t.Context(), d)
 	return slices.DeleteFunc([]int{0, 1, 2}, func(i int) bool { return !gate.RequestsNode(b.pod(i)) })
 }
 

@@ -34,11 +34,11 @@ const (
 )
 
 // nodeHolds holds new nodes before they take pods, and cleans nodes that somebody else released. Only the
-// turn uses it.
+// cycle uses it.
 type nodeHolds struct {
 	clock     clock.PassiveClock
 	writer    *writer
-	writes    *engine.Writes // how many releases a turn can write in time
+	writes    *engine.Writes // how many releases a cycle can write in time
 	engines   *engines
 	announcer *announcer
 	metrics   *metrics.Metrics
@@ -49,7 +49,7 @@ type nodeHolds struct {
 }
 
 // hold holds the new nodes that a decision does not release. Those that there is no time for are looked at
-// again in the next turn. excess are held nodes that the cluster cannot spare: they must be released.
+// again in the next cycle. excess are held nodes that the cluster cannot spare: they must be released.
 func (h *nodeHolds) hold(ctx context.Context, d engine.Decision) (excess []tracking.NodeRelease) {
 	tracker, now := h.engines.tracker, h.clock.Now()
 	waiting, needed := tracker.Waiting(d)
@@ -88,7 +88,7 @@ func (h *nodeHolds) hold(ctx context.Context, d engine.Decision) (excess []track
 			h.metrics.NodeHolds.Inc()
 			h.announcer.events.Eventf(next.Node, nil, corev1.EventTypeNormal, string(core.NodeHeld), "Hold", "%s", wording.Event("waits: "+notes[i]))
 		case errors.Is(err, errGone), apierrors.IsConflict(err):
-			// Somebody else writes to the node. The next turn sees it as it is then.
+			// Somebody else writes to the node. The next cycle sees it as it is then.
 		default:
 			h.metrics.NodeHoldErrors.Inc()
 			log.FromContext(ctx).Error(err, "node not held", "node", next.Node.Name)
@@ -98,25 +98,25 @@ func (h *nodeHolds) hold(ctx context.Context, d engine.Decision) (excess []track
 	return excess
 }
 
-// tidy takes our marks off nodes that somebody else released, and takes our taint off again where it came back
+// removeStaleMarks takes our marks off nodes that somebody else released, and takes our taint off again where it came back
 // after the release.
-func (h *nodeHolds) tidy(ctx context.Context, d engine.Decision) {
+func (h *nodeHolds) removeStaleMarks(ctx context.Context, d engine.Decision) {
 	now := h.clock.Now()
 	maps.DeleteFunc(h.tidyAgainAt, func(_ types.UID, again time.Time) bool { return !now.Before(again) })
-	for _, loose := range h.engines.tracker.LooseNodes(now) {
-		if !h.tidyAgainAt[loose.Node.UID].IsZero() {
+	for _, stale := range h.engines.tracker.NodesWithStaleMarks(now) {
+		if !h.tidyAgainAt[stale.Node.UID].IsZero() {
 			continue
 		}
-		releasedAt := gate.NodeReleasedAt(loose.Node)
-		mark := v1alpha1.ReleaseMark{Decision: d.ID, Time: cmp.Or(releasedAt, now).UTC(), Reason: string(loose.Reason)}
-		h.tidyAgainAt[loose.Node.UID] = now.Add(tidyAgain)
-		err := h.writer.releaseNode(ctx, loose.Node, mark)
+		releasedAt := gate.NodeReleasedAt(stale.Node)
+		mark := v1alpha1.ReleaseMark{Decision: d.ID, Time: cmp.Or(releasedAt, now).UTC(), Reason: string(stale.Reason)}
+		h.tidyAgainAt[stale.Node.UID] = now.Add(tidyAgain)
+		err := h.writer.releaseNode(ctx, stale.Node, mark)
 		switch {
 		case err == nil && releasedAt.IsZero():
-			h.metrics.NodeReleases.WithLabelValues(string(loose.Reason)).Inc()
-			h.announcer.events.Eventf(loose.Node, nil, corev1.EventTypeNormal, string(loose.Reason), "Release", "another client removed the taint from this node, and Pace does not add it again%s", h.announcer.orderedBy(ctx, loose.Node, loose.Reason))
+			h.metrics.NodeReleases.WithLabelValues(string(stale.Reason)).Inc()
+			h.announcer.events.Eventf(stale.Node, nil, corev1.EventTypeNormal, string(stale.Reason), "Release", "another client removed the taint from this node, and Pace does not add it again%s", h.announcer.orderedBy(ctx, stale.Node, stale.Reason))
 		case err != nil && !errors.Is(err, errGone):
-			log.FromContext(ctx).Error(err, "marks not taken off", "node", loose.Node.Name)
+			log.FromContext(ctx).Error(err, "marks not taken off", "node", stale.Node.Name)
 		}
 	}
 }
@@ -124,8 +124,8 @@ func (h *nodeHolds) tidy(ctx context.Context, d engine.Decision) {
 // rightsEvery is how often Pace asks the API server what it may do: roles come and go.
 const rightsEvery = 10 * time.Second
 
-// rights tell whether the API server lets us hold nodes and evict pods. Only the turn uses them.
-type rights struct {
+// permissions tell whether the API server lets us hold nodes and evict pods. Only the cycle uses them.
+type permissions struct {
 	client               client.Client
 	checkedAt            time.Time
 	holdNodes, evictPods bool
@@ -133,7 +133,7 @@ type rights struct {
 	err                  error
 }
 
-func (r *rights) check(ctx context.Context, now time.Time) {
+func (r *permissions) check(ctx context.Context, now time.Time) {
 	if now.Sub(r.checkedAt) < rightsEvery {
 		return
 	}
@@ -158,10 +158,10 @@ func (r *rights) check(ctx context.Context, now time.Time) {
 
 // failsafeReplacesPods reports whether the failsafe may delete held pods. Every way of installing Pace grants it that
 // permission exactly if the controller may both evict and delete pods.
-func (r *rights) failsafeReplacesPods() bool { return r.evictPods && r.deletePods }
+func (r *permissions) failsafeReplacesPods() bool { return r.evictPods && r.deletePods }
 
-// barred returns why no node can be held. It is empty if nodes can be held.
-func (r *rights) barred() string {
+// whyNoNodeHolds returns why no node can be held. It is empty if nodes can be held.
+func (r *permissions) whyNoNodeHolds() string {
 	switch {
 	case r.holdNodes:
 		return ""

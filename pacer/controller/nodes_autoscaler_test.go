@@ -93,11 +93,11 @@ func TestNodeHoldsStopWhenAnAutoscalerAppearsThatLacksTheTaint(t *testing.T) {
 				}
 			}
 			b := makeBench(t, interceptor.Funcs{}, objects...)
-			b.takeTurns(2)
+			b.runCycles(2)
 			b.wantHeldNodes("before", "new-1", "new-2", "new-3")
 			b.create(tc.appears...)
 			b.poll(autoscalerUrgentInterval)
-			b.takeTurns(2)
+			b.runCycles(2)
 			c := b.nodesHeldCondition()
 			if tc.says == "" {
 				if b.wantHeldNodes("afterwards", "new-1", "new-2", "new-3"); c.Status != metav1.ConditionTrue {
@@ -106,7 +106,7 @@ func TestNodeHoldsStopWhenAnAutoscalerAppearsThatLacksTheTaint(t *testing.T) {
 				return
 			}
 			b.create(newNode("late"), newNode("tainted", registersHeld))
-			b.takeTurns(2)
+			b.runCycles(2)
 			b.wantHeldNodes("afterwards")
 			if got := releaseReason(b.node("new-3")); got != core.TaintUnknown {
 				t.Errorf("released for %q, want TaintUnknown", got)
@@ -115,7 +115,7 @@ func TestNodeHoldsStopWhenAnAutoscalerAppearsThatLacksTheTaint(t *testing.T) {
 				t.Errorf("condition %+v, want TaintUnknown that says %q", c, tc.says)
 			}
 			// Readiness rules wait for this condition.
-			b.turn.explainer.Flush(t.Context())
+			b.cycle.explainer.Flush(t.Context())
 			isGranted := func(c corev1.NodeCondition) bool {
 				return c.Type == v1alpha1.ConditionPullBudgetGranted && c.Status == corev1.ConditionTrue
 			}
@@ -130,18 +130,18 @@ func TestNodeHoldsResumeWhenTheAutoscalerGetsTheFlag(t *testing.T) {
 	t.Parallel()
 	old := systemPod(t, "kube-system", "old", autoscalerImage)
 	b := makeBench(t, interceptor.Funcs{}, scaleUp(1, old, autoscalerConfigMap())...)
-	b.takeTurns(2)
+	b.runCycles(2)
 	if c := b.nodesHeldCondition(); c.Reason != string(core.TaintUnknown) {
 		t.Fatalf("condition %+v without the flag, want TaintUnknown", c)
 	}
 	if err := b.client.Delete(t.Context(), old); err != nil {
 		t.Fatal(err)
 	}
-	b.turn.feed.put(old, true)
+	b.cycle.feed.put(old, true)
 	b.create(systemPod(t, "kube-system", "new", autoscalerImage, "./cluster-autoscaler", startupTaint))
-	b.takeTurns(1)
+	b.runCycles(1)
 	b.create(fourNewNodes()...)
-	b.takeTurns(2)
+	b.runCycles(2)
 	b.wantHeldNodes("with the flag", "new-1", "new-2", "new-3")
 	if c := b.nodesHeldCondition(); c.Status != metav1.ConditionTrue {
 		t.Errorf("condition %+v with the flag, want True", c)
@@ -163,7 +163,7 @@ func TestOnlyOptedInNamespacesGetEvents(t *testing.T) {
 		b := makeBench(t, interceptor.Funcs{}, namespace, shop.Policy(), budget, shop.Node("a"), shop.Deployment(), shop.Pod(1, failedPull("ErrImagePull", noSuch)))
 		failing := feedback.View{State: feedback.Paused, Cause: feedback.Cause{Class: feedback.NotFound, Failed: 1, Pods: 1}, Since: shop.Start}
 		b.newEvents()
-		status.NewAlarms(b.client, b.events, b.turn.metrics).Tell(t.Context(), b.turn.summary(engine.Decision{Failing: []engine.Failing{
+		status.NewAlarms(b.client, b.events, b.cycle.metrics).Report(t.Context(), b.cycle.summary(engine.Decision{Failing: []engine.Failing{
 			{Workload: "Deployment/shop/web", Revision: "v1", View: failing}, {Node: "a", View: failing},
 		}}))
 		said := strings.Join(b.newEvents(), "\n")

@@ -41,15 +41,15 @@ func TestWhatAPersonLetsGoStaysFree(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			b := makeBench(t, interceptor.Funcs{}, scaleUp(1, fourNewNodes()...)...)
-			b.takeTurns(2)
+			b.runCycles(2)
 			b.editNode("new-3", change)
-			b.takeTurns(2)
+			b.runCycles(2)
 			b.wantHeldNodes("after the edit", "new-1", "new-2")
 			n := b.node("new-3")
 			if releaseReason(n) != core.Override || n.Labels[v1alpha1.LabelHeld] != "" || n.Annotations[v1alpha1.AnnotationHoldUntil] != "" {
 				t.Errorf("let go for %q, labels %v, annotations %v; want Override and no mark of a hold", releaseReason(n), n.Labels, n.Annotations)
 			}
-			b.restart().takeTurns(2)
+			b.restart().runCycles(2)
 			b.wantHeldNodes("after a restart", "new-1", "new-2")
 		})
 	}
@@ -59,11 +59,11 @@ func TestWhatAPersonLetsGoStaysFree(t *testing.T) {
 func TestAnOrderLetsANodeGo(t *testing.T) {
 	t.Parallel()
 	b := makeBench(t, interceptor.Funcs{}, scaleUp(1, fourNewNodes()...)...)
-	b.takeTurns(1)
+	b.runCycles(1)
 	b.editNode("new-2", func(n *corev1.Node) {
 		n.Annotations[v1alpha1.AnnotationOverride] = v1alpha1.Order{By: "ann", Reason: "now", At: b.clock.Now(), Now: true}.String()
 	})
-	b.takeTurns(1)
+	b.runCycles(1)
 	b.wantHeldNodes("after the order", "new-1", "new-3")
 	if got := releaseReason(b.node("new-2")); got != core.Override {
 		t.Errorf("let go for %q, want Override", got)
@@ -74,10 +74,10 @@ func TestAnOrderLetsANodeGo(t *testing.T) {
 func TestATaintThatComesBackIsTakenOff(t *testing.T) {
 	t.Parallel()
 	b := makeBench(t, interceptor.Funcs{}, scaleUp(100, fourNewNodes()...)...)
-	b.takeTurns(1)
+	b.runCycles(1)
 	released := gate.NodeReleasedAt(b.node("new-0"))
 	b.editNode("new-0", func(n *corev1.Node) { n.Spec.Taints = append(n.Spec.Taints, heldTaint()) })
-	b.takeTurns(1)
+	b.runCycles(1)
 	b.wantHeldNodes("after it came back")
 	if n := b.node("new-0"); releaseReason(n) != core.Budget || !gate.NodeReleasedAt(n).Equal(released) {
 		t.Errorf("let go for %q at %v, want as before: Budget at %v", releaseReason(n), gate.NodeReleasedAt(n), released)
@@ -88,7 +88,7 @@ func TestATaintThatComesBackIsTakenOff(t *testing.T) {
 func TestHeldNodesAreFoundAgain(t *testing.T) {
 	t.Parallel()
 	b := makeBench(t, interceptor.Funcs{}, scaleUp(1, fourNewNodes()...)...)
-	b.takeTurns(1)
+	b.runCycles(1)
 	b.wantHeldNodes("before", "new-1", "new-2", "new-3")
 	// Meanwhile a node registers with the taint, and no controller sees it.
 	if err := b.client.Create(t.Context(), newNode("late", registersHeld)); err != nil {
@@ -96,10 +96,10 @@ func TestHeldNodesAreFoundAgain(t *testing.T) {
 	}
 	b.clock.Step(30 * time.Second)
 	next := b.restart()
-	next.takeTurns(1)
+	next.runCycles(1)
 	next.wantHeldNodes("right after", "late", "new-1", "new-2", "new-3")
 	for range 5 * 60 {
-		next.takeTurns(1)
+		next.runCycles(1)
 		for _, o := range next.list(&corev1.Node{}) {
 			if n := o.(*corev1.Node); releaseReason(n) != "" && len(n.Status.Images) == 0 {
 				next.pullAgent(n.Name)
@@ -118,10 +118,10 @@ func TestTheBoundOfANodeEnds(t *testing.T) {
 	budget := shop.Budget(1)
 	budget.Annotations = map[string]string{v1alpha1.AnnotationPaused: v1alpha1.Order{By: "ann"}.String()}
 	b := makeBench(t, interceptor.Funcs{}, append([]client.Object{shop.Namespace(nil), nodeHoldingPolicy(), budget, agentDaemonSet(), oldNode("a"), oldNode("b"), oldNode("c")}, newNode("new-0"))...)
-	b.takeTurns(2)
+	b.runCycles(2)
 	b.wantHeldNodes("at first", "new-0")
 	b.clock.Step(v1alpha1.DefaultNodeHold)
-	b.takeTurns(2)
+	b.runCycles(2)
 	b.wantHeldNodes("after its bound")
 	if got := releaseReason(b.node("new-0")); got != core.HoldExpired {
 		t.Errorf("let go for %q, want HoldExpired", got)
@@ -132,7 +132,7 @@ func TestTheBoundOfANodeEnds(t *testing.T) {
 func TestNoPolicyNoHold(t *testing.T) {
 	t.Parallel()
 	b := makeBench(t, interceptor.Funcs{}, scaleUp(1, fourNewNodes()...)...)
-	b.takeTurns(1)
+	b.runCycles(1)
 	policy := shop.Policy()
 	if err := b.client.Get(t.Context(), client.ObjectKeyFromObject(policy), policy); err != nil {
 		t.Fatal(err)
@@ -142,7 +142,7 @@ func TestNoPolicyNoHold(t *testing.T) {
 		t.Fatal(err)
 	}
 	b.see()
-	b.takeTurns(1)
+	b.runCycles(1)
 	b.wantHeldNodes("after the policy changed")
 }
 
@@ -150,8 +150,8 @@ func TestNoPolicyNoHold(t *testing.T) {
 func TestWithoutTheRoleNoNodeIsHeld(t *testing.T) {
 	t.Parallel()
 	b := makeBench(t, interceptor.Funcs{}, scaleUp(1, append(fourNewNodes(), oldNode("old-4"))...)...)
-	*b.turn.rights = rights{client: denying{b.client}}
-	b.takeTurns(2)
+	*b.cycle.permissions = permissions{client: denying{b.client}}
+	b.runCycles(2)
 	b.wantHeldNodes("without the role")
 	var policy v1alpha1.PacePolicy
 	if err := b.client.Get(t.Context(), client.ObjectKey{Name: "default"}, &policy); err != nil {
@@ -162,14 +162,14 @@ func TestWithoutTheRoleNoNodeIsHeld(t *testing.T) {
 		t.Errorf("condition %+v, want False with what to do", c)
 	}
 	// Now we get the role. Nodes that join later are held.
-	b.turn.rights.client = allowing{b.client}
+	b.cycle.permissions.client = allowing{b.client}
 	b.clock.Step(rightsEvery)
-	b.takeTurns(2)
+	b.runCycles(2)
 	if err := b.client.Create(t.Context(), newNode("new-4")); err != nil {
 		t.Fatal(err)
 	}
 	b.see()
-	b.takeTurns(1)
+	b.runCycles(1)
 	if !slices.Contains(b.heldNodes(), "new-4") {
 		t.Errorf("held are %v, want new-4 among them: the role is there", b.heldNodes())
 	}
@@ -190,10 +190,10 @@ func TestAHoldThatIsRefusedIsGivenUp(t *testing.T) {
 		return c.Patch(ctx, o, p, opts...)
 	}}
 	b := makeBench(t, deny, scaleUp(1, fourNewNodes()...)...)
-	b.takeTurns(2)
+	b.runCycles(2)
 	b.wantHeldNodes("refused")
 	for i := 1; i < 4; i++ {
-		if reason, granted := b.turn.objects.tracker.Granted(fmt.Sprintf("new-%d", i)); !granted || reason != core.ReleaseRefused {
+		if reason, granted := b.cycle.objects.tracker.Granted(fmt.Sprintf("new-%d", i)); !granted || reason != core.ReleaseRefused {
 			t.Errorf("node new-%d granted %v for %q, want as refused", i, granted, reason)
 		}
 	}
@@ -203,8 +203,8 @@ func TestAHoldThatIsRefusedIsGivenUp(t *testing.T) {
 func TestNodesSayThatTheyWereLetGo(t *testing.T) {
 	t.Parallel()
 	b := makeBench(t, interceptor.Funcs{}, scaleUp(2, append(fourNewNodes(), newNode("general", inPool("general")))...)...)
-	b.takeTurns(2)
-	b.turn.explainer.Flush(t.Context())
+	b.runCycles(2)
+	b.cycle.explainer.Flush(t.Context())
 	got := map[string]string{}
 	for _, o := range b.list(&corev1.Node{}) {
 		for _, c := range o.(*corev1.Node).Status.Conditions {

@@ -106,7 +106,7 @@ func (b *bench) node(name string) *corev1.Node {
 	return &n
 }
 
-// editNode changes a node as somebody else would, and shows it to the turn.
+// editNode changes a node as somebody else would, and shows it to the cycle.
 func (b *bench) editNode(name string, change func(*corev1.Node)) {
 	b.t.Helper()
 	n := b.node(name)
@@ -143,8 +143,8 @@ func (b *bench) wantHeldNodes(when string, want ...string) {
 	}
 }
 
-// takeTurns takes n turns, a second apart.
-func (b *bench) takeTurns(n int) {
+// runCycles takes n turns, a second apart.
+func (b *bench) runCycles(n int) {
 	b.t.Helper()
 	for range n {
 		if err := b.take(time.Second); err != nil {
@@ -179,7 +179,7 @@ func releaseReason(n *corev1.Node) core.Reason {
 func TestNewNodesWaitForTheBudget(t *testing.T) {
 	t.Parallel()
 	b := makeBench(t, interceptor.Funcs{}, scaleUp(2, fourNewNodes()...)...)
-	b.takeTurns(1)
+	b.runCycles(1)
 	b.wantHeldNodes("first turn", "new-2", "new-3")
 	for _, name := range []string{"new-0", "new-1"} {
 		if n := b.node(name); releaseReason(n) != core.Budget || n.Labels[v1alpha1.LabelHeld] != "" {
@@ -200,16 +200,16 @@ func TestNewNodesWaitForTheBudget(t *testing.T) {
 		t.Errorf("Events:\n%s\nwant NodeHeld on two nodes", said)
 	}
 	b.pullAgent("new-0", "new-1")
-	b.takeTurns(30)
+	b.runCycles(30)
 	b.wantHeldNodes("half a minute later", "new-2", "new-3")
-	b.takeTurns(90)
+	b.runCycles(90)
 	b.wantHeldNodes("two minutes later")
 	if n := b.node("new-3"); releaseReason(n) != core.Budget || n.Annotations[v1alpha1.AnnotationHoldUntil] != "" || n.Annotations[v1alpha1.AnnotationHoldReason] != "" {
 		t.Errorf("node new-3: let go for %q, annotations %v", releaseReason(n), n.Annotations)
 	}
 }
 
-// The turn decides before it holds nodes, so a node that may start never gets the taint.
+// The cycle decides before it holds nodes, so a node that may start never gets the taint.
 func TestNodesGoUntaintedWhileThereIsBudget(t *testing.T) {
 	t.Parallel()
 	var tainted atomic.Bool // nodes are written side by side
@@ -220,7 +220,7 @@ func TestNodesGoUntaintedWhileThereIsBudget(t *testing.T) {
 		return c.Patch(ctx, o, p, opts...)
 	}}
 	b := makeBench(t, watch, scaleUp(100, fourNewNodes()...)...)
-	b.takeTurns(3)
+	b.runCycles(3)
 	if tainted.Load() {
 		t.Error("a node was tainted although the budget had its units")
 	}
@@ -255,7 +255,7 @@ func TestWhichNodesAreHeld(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			b := makeBench(t, interceptor.Funcs{}, tc.objects...)
-			b.takeTurns(2)
+			b.runCycles(2)
 			b.wantHeldNodes("after two turns", tc.want...)
 		})
 	}
@@ -265,7 +265,7 @@ func TestWhichNodesAreHeld(t *testing.T) {
 func TestAdoptsANodeThatRegistersHeld(t *testing.T) {
 	t.Parallel()
 	b := makeBench(t, interceptor.Funcs{}, scaleUp(1, fourNewNodes(registersHeld)...)...)
-	b.takeTurns(1)
+	b.runCycles(1)
 	n := b.node("new-3")
 	if n.Labels[v1alpha1.LabelHeld] != "true" || !gate.HoldUntil(n).Equal(shop.Start.Add(v1alpha1.DefaultNodeHold)) || len(n.Spec.Taints) != 2 {
 		t.Errorf("labels %v, hold until %v, taints %v", n.Labels, gate.HoldUntil(n), n.Spec.Taints)
@@ -276,9 +276,9 @@ func TestAdoptsANodeThatRegistersHeld(t *testing.T) {
 func TestAKnownNodeThatBootsAgainIsNotNew(t *testing.T) {
 	t.Parallel()
 	b := makeBench(t, interceptor.Funcs{}, scaleUp(1, newNode("new-0"))...)
-	b.takeTurns(1)
+	b.runCycles(1)
 	b.editNode("new-0", func(n *corev1.Node) { n.Spec.Taints, n.Status.Conditions = nil, readiness(corev1.ConditionTrue) })
-	b.takeTurns(1)
+	b.runCycles(1)
 	b.editNode("new-0", func(n *corev1.Node) {
 		n.Spec.Taints, n.Status.Conditions = []corev1.Taint{notReadyTaint()}, readiness(corev1.ConditionFalse)
 		n.Status.NodeInfo.BootID = "second"
@@ -288,7 +288,7 @@ func TestAKnownNodeThatBootsAgainIsNotNew(t *testing.T) {
 		t.Fatal(err)
 	}
 	b.see()
-	b.takeTurns(1)
+	b.runCycles(1)
 	b.wantHeldNodes("after the boot", "new-1")
 }
 
@@ -312,14 +312,14 @@ func TestAHoldKeepsTheTaintsOfOthers(t *testing.T) {
 		return c.Patch(ctx, o, p, opts...)
 	}}
 	b := makeBench(t, race, scaleUp(1, fourNewNodes()...)...)
-	b.takeTurns(1)
+	b.runCycles(1)
 	if diff := cmp.Diff([]corev1.Taint{notReadyTaint(), other, heldTaint()}, b.node("new-3").Spec.Taints); diff != "" {
 		t.Errorf("taints of a held node (-want +got):\n%s", diff)
 	}
 	if diff := cmp.Diff([]corev1.Taint{notReadyTaint(), other}, b.node("new-0").Spec.Taints); diff != "" {
 		t.Errorf("taints of a node that went (-want +got):\n%s", diff)
 	}
-	b.takeTurns(240)
+	b.runCycles(240)
 	if diff := cmp.Diff([]corev1.Taint{notReadyTaint(), other}, b.node("new-3").Spec.Taints); diff != "" {
 		t.Errorf("taints after the hold (-want +got):\n%s", diff)
 	}
@@ -346,6 +346,6 @@ func TestANodeThatIsReadyMeanwhileIsNotTainted(t *testing.T) {
 		return c.Patch(ctx, o, p, opts...)
 	}}
 	b := makeBench(t, race, scaleUp(1, fourNewNodes()...)...)
-	b.takeTurns(3)
+	b.runCycles(3)
 	b.wantHeldNodes("nodes took pods before they could be held")
 }

@@ -21,7 +21,7 @@ import (
 	"github.com/pullpace/pace/pacer/pullfirst"
 )
 
-// objects are the objects of the cluster that a turn knows: those in the tracker, and a few more.
+// objects are the objects of the cluster that a cycle knows: those in the tracker, and a few more.
 type objects struct {
 	tracker *tracking.Tracker
 	// These are by name.

@@ -31,9 +31,9 @@ type workloadObstacle struct {
 	obstacle engine.Obstacle
 }
 
-// update looks at the waiting pods once in an idle turn, and records an Event for each new obstacle of a workload.
+// update looks at the waiting pods once in an idle cycle, and records an Event for each new obstacle of a workload.
 func (o *obstacles) update(ctx context.Context, now time.Time, e *engine.Engine) {
-	if now.Sub(o.checkedAt) < engine.TurnIdle {
+	if now.Sub(o.checkedAt) < engine.CycleIdle {
 		return
 	}
 	o.checkedAt = now

@@ -31,14 +31,14 @@ func TestAHoldSaysNothingFromAProbeResultOlderThanItsWindow(t *testing.T) {
 		}
 	}
 	b.clock.Step(4 * time.Minute)
-	b.turn.feed.put(shop.Pod(1), false)
+	b.cycle.feed.put(shop.Pod(1), false)
 	if err := b.take(0); err != nil {
 		t.Fatalf("turn: %v", err)
 	}
 	request := httptest.NewRequestWithContext(t.Context(), http.MethodGet, status.BudgetsPath, nil)
 	request.Header.Set("Authorization", "Bearer good")
 	response := httptest.NewRecorder()
-	b.turn.budgets.ServeHTTP(response, request)
+	b.cycle.budgets.ServeHTTP(response, request)
 	var decision status.Answer
 	if err := json.Unmarshal(response.Body.Bytes(), &decision); err != nil || len(decision.Holds) != 1 {
 		t.Fatalf("holds %+v, error %v, want one hold", decision.Holds, err)

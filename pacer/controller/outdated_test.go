@@ -29,7 +29,7 @@ func TestAHoldLastsWhileTheRolloutIsToReplaceItsPod(t *testing.T) {
 	db := rollingSet()
 	pods := []*corev1.Pod{keptPod(db, db, 1, "b")}
 	b := pullFirstBench(t, 10, nil, db, pods[0])
-	b.takeTurns(3)
+	b.runCycles(3)
 	b.wantStates("without rollingUpdate", pods, pulling)
 	rewrite(b, db, func(s *appsv1.StatefulSet) {
 		s.Spec.UpdateStrategy.RollingUpdate = &appsv1.RollingUpdateStatefulSetStrategy{Partition: new(int32(2))}
@@ -45,7 +45,7 @@ func TestARecreateStatefulSetKeepsAllPodsUntilAllNodesHavePulled(t *testing.T) {
 	pods := []*corev1.Pod{keptPod(db, db, 0, "a"), shop.OutdatedPod(db, 1, "b"), shop.OutdatedPod(db, 2, "c")}
 	scaledAway := shop.OutdatedPod(db, 3, "c")
 	b := pullFirstBench(t, 10, nil, db, pods[0], pods[1], pods[2], scaledAway)
-	b.takeTurns(5)
+	b.runCycles(5)
 	b.wantPullers("after the first denial", "a", "b", "c")
 	b.wantStates("a pod without a replacement", []*corev1.Pod{scaledAway}, "")
 	b.kubelet("a", "")
@@ -66,7 +66,7 @@ func TestARecreateStatefulSetWaitsForNodesThatPullAfterTheFirstHasTheImages(t *t
 	warm.Status.Images = []corev1.ContainerImage{{Names: []string{"docker.io/acme/web:v2"}}}
 	pods := []*corev1.Pod{keptPod(db, db, 0, "d"), shop.OutdatedPod(db, 1, "b")}
 	b := pullFirstBench(t, 10, nil, db, warm, pods[0], pods[1])
-	b.takeTurns(5)
+	b.runCycles(5)
 	b.wantStates("while the other node pulls", pods, pulling, pulling)
 }
 
@@ -100,7 +100,7 @@ func TestAFailingParallelStatefulSetKeepsAllOutdatedPodsWithoutFurtherPulls(t *t
 	}
 	b.mustTake(5 * time.Hour)
 	*b = *b.restart()
-	b.takeTurns(3)
+	b.runCycles(3)
 	b.wantKeptByPolicy("after the deadline, with a new leader", pods, true, true, true)
 	b.wantPullers("after the deadline, with a new leader", "c")
 	if b.current(pods[0]).ResourceVersion != before.ResourceVersion {
@@ -143,7 +143,7 @@ func TestTheOtherPodsOfAParallelStatefulSetLoseTheirMarksWithTheFailure(t *testi
 			b, db, pods := failingSet(t, appsv1.ParallelPodManagement)
 			b.wantStates("after the failure", pods, failing, failing, failing)
 			tc.do(b, db)
-			b.takeTurns(5)
+			b.runCycles(5)
 			b.wantStates("afterwards", pods, tc.want...)
 		})
 	}
@@ -156,7 +156,7 @@ func TestTheOtherPodsShareTheDeadlineOfAFailureThatHasOne(t *testing.T) {
 	pods := []*corev1.Pod{shop.OutdatedPod(db, 1, "b"), keptPod(db, db, 2, "c")}
 	b := pullFirstBench(t, 10, apierrors.NewForbidden(corev1.Resource("pods"), "", errors.New("exceeded quota")), db, pods[0], pods[1])
 	b.probesFind(pullfirst.ImageMissing)
-	b.takeTurns(10)
+	b.runCycles(10)
 	b.wantStates("while a probe fails", pods, failing, failing)
 	b.wantKeptByPolicy("while a probe fails", pods, false, false)
 	other := b.current(pods[0])
@@ -164,7 +164,7 @@ func TestTheOtherPodsShareTheDeadlineOfAFailureThatHasOne(t *testing.T) {
 		t.Errorf("db-1 has the mark %v until %s", mark, gate.HoldUntil(other))
 	}
 	b.mustTake(2 * time.Hour)
-	b.takeTurns(3)
+	b.runCycles(3)
 	b.wantStates("after the deadline", pods, "", released)
 }
 
@@ -178,7 +178,7 @@ func TestAFailingRollingUpdateKeepsAllOldPodsUntilItIsScaledDown(t *testing.T) {
 	old.Status = appsv1.ReplicaSetStatus{Replicas: 4, ReadyReplicas: 4}
 	pods := []*corev1.Pod{keptPod(web, old, 0, "a"), keptPod(web, old, 1, "b"), shop.OutdatedPod(old, 2, "c"), shop.OutdatedPod(old, 3, "c")}
 	b := pullFirstBench(t, 10, nil, web, old, pods[0], pods[1], pods[2], pods[3])
-	b.takeTurns(3)
+	b.runCycles(3)
 	b.kubelet("a", noSuchTag)
 	b.wantKeptByPolicy("after the failure", pods, true, true, true, true)
 	b.wantPullers("after the failure", "a", "b")
@@ -187,11 +187,11 @@ func TestAFailingRollingUpdateKeepsAllOldPodsUntilItIsScaledDown(t *testing.T) {
 	b.wantStates("while the ReplicaSet chooses its surplus", pods, failing, released, "", "")
 	rewrite(b, old, func(rs *appsv1.ReplicaSet) { rs.Spec.Replicas = new(int32(1)) })
 	b.deletePod(pods[1])
-	b.takeTurns(3)
+	b.runCycles(3)
 	rest := []*corev1.Pod{pods[0], pods[2], pods[3]}
 	b.wantKeptByPolicy("after the scale-down", rest, true, true, true)
 	b.kubelet(b.pullers()[0].Spec.NodeName, "")           // another node tries by now
-	b.takeTurns(int(pullfirst.AskedWithin / time.Second)) // the ReplicaSet may still ask for its second deletion
+	b.runCycles(int(pullfirst.AskedWithin / time.Second)) // the ReplicaSet may still ask for its second deletion
 	b.wantStates("after the pull", rest, released, "", "")
 }
 
@@ -205,7 +205,7 @@ func TestAScaleDownMayRemoveAnOldPodThatIsNotReady(t *testing.T) {
 	old.Status = appsv1.ReplicaSetStatus{Replicas: 3, ReadyReplicas: 2}
 	pods := []*corev1.Pod{keptPod(web, old, 0, "a"), shop.OutdatedPod(old, 1, "b"), shop.OutdatedPod(old, 2, "c")}
 	b := pullFirstBench(t, 10, nil, web, old, pods[0], pods[1], pods[2])
-	b.takeTurns(3)
+	b.runCycles(3)
 	b.kubelet("a", noSuchTag)
 	b.wantStates("after the failure", pods, failing, failing, failing)
 	rewrite(b, web, func(d *appsv1.Deployment) { d.Spec.Replicas = new(int32(2)) })
@@ -234,7 +234,7 @@ func TestAFailingDaemonSetKeepsThePodsOfEveryEarlierRevision(t *testing.T) {
 	pods := []*corev1.Pod{keptPod(agent, agent, 0, "a"), shop.OutdatedPod(agent, 1, "b")}
 	pods[1].Labels[appsv1.ControllerRevisionHashLabelKey] = "v0"
 	b := pullFirstBench(t, 10, nil, agent, pods[0], pods[1])
-	b.takeTurns(3)
+	b.runCycles(3)
 	b.kubelet("a", noSuchTag)
 	b.wantKeptByPolicy("after the failure", pods, true, true)
 }

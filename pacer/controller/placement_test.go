@@ -99,9 +99,9 @@ func TestPodsThatCannotBePlacedArePricedOneByOne(t *testing.T) {
 	}
 }
 
-// Three units are left, and the first pull is booked at two. A slow turn learns at once that the pull is over, and that the image
+// Three units are left, and the first pull is booked at two. A slow cycle learns at once that the pull is over, and that the image
 // has one manifest. The other two units then pay for two more nodes.
-func TestAPullThatEndsDuringASlowTurnGetsItsTruePrice(t *testing.T) {
+func TestAPullThatEndsDuringASlowCycleGetsItsTruePrice(t *testing.T) {
 	t.Parallel()
 	budget := shop.Budget(0)
 	budget.Spec.Limit = nil
@@ -123,7 +123,7 @@ func TestAPullThatEndsDuringASlowTurnGetsItsTruePrice(t *testing.T) {
 	first.Status.ContainerStatuses = []corev1.ContainerStatus{{
 		Name: first.Spec.Containers[0].Name, ImageID: "id", State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}},
 	}}
-	b.turn.feed.put(first, false)
+	b.cycle.feed.put(first, false)
 	b.mustTake(4 * time.Second)
 	pods := map[string]int{}
 	for i := range 8 {

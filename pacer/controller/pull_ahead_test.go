@@ -48,7 +48,7 @@ func newSteppingSet(t *testing.T, pulls int64, edit func(*appsv1.StatefulSet, *v
 		objects = append(objects, pod, readyNode(pod.Spec.NodeName))
 	}
 	b := benchWithPullers(t, nil, objects...)
-	b.takeTurns(3)
+	b.runCycles(3)
 	b.wantPullers("before any node has pulled", "d")
 	return steppingSet{bench: b, set: set, pods: pods}
 }
@@ -59,7 +59,7 @@ func (b *bench) pullOn(nodes ...string) {
 	for _, node := range nodes {
 		b.kubelet(node, "")
 	}
-	b.takeTurns(2)
+	b.runCycles(2)
 }
 
 // deny marks a pod as the webhook does when it holds its deletion.
@@ -90,7 +90,7 @@ func TestOnceOneNodeHasPulledTheOthersPullAndTheirPodsGoWithoutAHold(t *testing.
 		b.deletePod(s.pods[i])
 		next := gatedReplacement(s.set, i)
 		b.createPods(next)
-		b.takeTurns(2)
+		b.runCycles(2)
 		if next = b.current(next); gate.Gated(next) || next.Status.NominatedNodeName != node {
 			t.Errorf("%s: gated %v, nominated for %q, want node %s", next.Name, gate.Gated(next), next.Status.NominatedNodeName, node)
 		}
@@ -112,7 +112,7 @@ func TestWithASlowStartOnlyTheNextNodePulls(t *testing.T) {
 	b.mustTake(5 * time.Minute)
 	b.wantPullers("while the first replacement starts")
 	b.deletePod(s.pods[2])
-	b.takeTurns(3)
+	b.runCycles(3)
 	b.wantPullers("when the second pod has gone without a hold", "b")
 }
 
@@ -124,10 +124,10 @@ func TestWithASlowImageAllNodesPullOnceAStepIsKnown(t *testing.T) {
 	b.mustTake(time.Minute)
 	b.pullOn("d")
 	b.deletePod(s.pods[3])
-	b.takeTurns(3)
+	b.runCycles(3)
 	b.wantPullers("while the first replacement starts", "c")
 	s.deny(2)
-	b.takeTurns(3)
+	b.runCycles(3)
 	b.wantPullers("when the second pod's turn has come", "a", "b", "c")
 }
 
@@ -137,7 +137,7 @@ func TestAPodWithAnotherSnapshotterGetsAProbeInsteadOfAPrePull(t *testing.T) {
 	agent.Spec.Template.Annotations = map[string]string{pullpod.AnnotationRuntimeHandler: "kata"}
 	pod := keptPod(agent, agent, 0, "a")
 	b := pullFirstBench(t, amplePulls, nil, agent, pod)
-	b.takeTurns(5)
+	b.runCycles(5)
 	b.wantPullers("with another snapshotter")
 	b.wantReleased("with another snapshotter", pod, "Budget")
 	if said := b.newEventsAbout(reasonNotPrePulled); len(said) != 1 || !strings.Contains(said[0], pullpod.AnnotationRuntimeHandler) {
@@ -173,7 +173,7 @@ func TestABrokenReleaseCostsOnePrePull(t *testing.T) {
 	t.Parallel()
 	s := newSteppingSet(t, amplePulls, nil)
 	s.bench.kubelet("d", noSuchTag)
-	s.bench.takeTurns(3)
+	s.bench.runCycles(3)
 	s.bench.wantPullers("after the failure", "d")
 }
 
@@ -210,7 +210,7 @@ func TestAfterAThrottledPullAheadOnlyAHoldTriesAgain(t *testing.T) {
 	b.wantPullers("after the first pull", "c")
 	b.kubelet("c", limitMet)
 	b.mustTake(2 * time.Hour)
-	b.takeTurns(3)
+	b.runCycles(3)
 	b.wantPullers("after the failure")
 	b.wantStates("after the failure", s.pods[:3], "", "", "")
 }
@@ -261,7 +261,7 @@ func TestWithPullPolicyAlwaysANodeAsksAgainBeforeItsPodGoes(t *testing.T) {
 	s.deny(2)
 	b.wantPullers("when the pod's turn has come", "c")
 	b.kubelet("c", noSuchTag)
-	b.takeTurns(2)
+	b.runCycles(2)
 	b.wantKeptByPolicy("when the image has gone meanwhile", s.pods[:3], true, true, true)
 }
 
@@ -277,7 +277,7 @@ func TestARejectedPullAheadEndsTheOthers(t *testing.T) {
 		return c.Create(ctx, o, options...)
 	}})
 	b.pullOn("d")
-	b.takeTurns(2)
+	b.runCycles(2)
 	b.wantPullers("after the rejection")
 	if said := b.newEventsAbout(reasonNotPrePulled); len(said) > 0 {
 		t.Errorf("Events about a pod that is still protected: %q", said)
@@ -290,7 +290,7 @@ func TestANewLeaderRemovesWhatWasPulledAhead(t *testing.T) {
 	s.bench.pullOn("d", "c")
 	s.bench.deletePod(s.pods[3])
 	b := s.bench.restart()
-	b.takeTurns(3)
+	b.runCycles(3)
 	b.wantStates("with the new leader", s.pods[:3], "", "", "")
 	if slices.ContainsFunc(b.pullers(), inspect.PullsAhead) {
 		t.Error("pre-pull pods of the old leader are left")
@@ -303,7 +303,7 @@ func TestOnceOneNodeOfADaemonSetHasPulledMorePullThanItReplacesAtATime(t *testin
 		agent, _, objects := threeKeptAgents()
 		agent.Spec.UpdateStrategy.RollingUpdate.MaxUnavailable = new(intstr.FromInt(1))
 		b := pullFirstBench(t, pulls, nil, objects...)
-		b.takeTurns(3)
+		b.runCycles(3)
 		b.wantPullers("at first", "a")
 		b.pullOn("a")
 		b.wantPullers("after the first pull", want...)

@@ -34,7 +34,7 @@ type eventSource interface {
 // leaves out the other frequent Events of pods.
 const pullEvents = "involvedObject.kind=Pod,type=Normal,reason!=Scheduled,reason!=Created,reason!=Started,reason!=Killing,reason!=BackOff"
 
-// pullTimes passes the kubelets' Events about pulls to the turn, and makes metrics of them. It runs on the leader only, so that
+// pullTimes passes the kubelets' Events about pulls to the cycle, and makes metrics of them. It runs on the leader only, so that
 // a sum over all replicas has each pull once. It uses no informer, because an informer would keep an hour of Events in memory.
 type pullTimes struct {
 	events  eventSource

@@ -11,14 +11,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// awaitReleasesFor is how long a turn waits for its releases. It begins them within 2 s at most, and one usually takes milliseconds.
+// awaitReleasesFor is how long a cycle waits for its releases. It begins them within 2 s at most, and one usually takes milliseconds.
 const awaitReleasesFor = 3 * time.Second
 
-// releaseWrites writes the releases of each turn. The turn does not wait for those that hang in another team's webhook, because its
-// heartbeat and all other namespaces would wait too. Only the turn calls it.
+// releaseWrites writes the releases of each cycle. The cycle does not wait for those that hang in another team's webhook, because its
+// heartbeat and all other namespaces would wait too. Only the cycle calls it.
 type releaseWrites struct {
 	wake func()
-	// giveUp returns a channel that is ready when a turn has waited long enough.
+	// giveUp returns a channel that is ready when a cycle has waited long enough.
 	giveUp func() <-chan time.Time
 
 	late    []*releaseWrite
@@ -28,7 +28,7 @@ type releaseWrites struct {
 
 type releaseWrite struct {
 	start *start
-	// claimed is set by whoever comes first: a worker that begins the write, or the turn that gives it up.
+	// claimed is set by whoever comes first: a worker that begins the write, or the cycle that gives it up.
 	claimed atomic.Bool
 	ended   atomic.Bool
 }

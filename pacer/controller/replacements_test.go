@@ -44,7 +44,7 @@ func newRollingUpdate(t *testing.T, traits ...func(*corev1.PodSpec)) rollingUpda
 	u.kept = keptPod(web, old, 0, "b")
 	apply(&u.kept.Spec)
 	u.bench = pullFirstBench(t, 10, nil, web, old, u.set, u.kept, u.next)
-	u.bench.takeTurns(3)
+	u.bench.runCycles(3)
 	return u
 }
 
@@ -60,8 +60,8 @@ func (u rollingUpdate) terminate(phase corev1.PodPhase) {
 		pod.DeletionTimestamp = new(metav1.NewTime(b.clock.Now().Add(gracePeriod)))
 	}
 	pod.Status.Phase = phase
-	b.turn.feed.put(b.cached(pod.DeepCopy()), false)
-	b.takeTurns(2)
+	b.cycle.feed.put(b.cached(pod.DeepCopy()), false)
+	b.runCycles(2)
 }
 
 func (u rollingUpdate) wantStartOn(node string) {
@@ -74,7 +74,7 @@ func (u rollingUpdate) wantStartOn(node string) {
 func (u rollingUpdate) wantWait(words string) {
 	b := u.bench
 	b.t.Helper()
-	b.turn.explainer.Flush(b.t.Context())
+	b.cycle.explainer.Flush(b.t.Context())
 	next := b.current(u.next)
 	for _, c := range next.Status.Conditions {
 		if gate.Gated(next) && c.Type == v1alpha1.ConditionHeld && c.Reason == string(core.WaitingForOldPod) && strings.Contains(c.Message, words) {
@@ -173,7 +173,7 @@ func TestANewPodTakesTheFreeNodeWhicheverOldPodGoesFirst(t *testing.T) {
 		}
 		u.kept = kept[first]
 		u.bench = pullFirstBench(t, 10, nil, web, old, u.set, kept[0], kept[1], u.next)
-		u.bench.takeTurns(3)
+		u.bench.runCycles(3)
 		u.bench.wantPullers("during the holds", "a", "c")
 		u.bench.kubelet("a", "")
 		u.bench.kubelet("c", "")
@@ -215,7 +215,7 @@ func (b *bench) updateStatus(object client.Object) {
 		b.t.Fatal(err)
 	}
 	b.see()
-	b.takeTurns(3)
+	b.runCycles(3)
 }
 
 func TestAReplicaSetThatBacksOffIsWokenOnceTheKeptPodHasGone(t *testing.T) {
@@ -306,12 +306,12 @@ func TestARolloutPreparesOnlyANodeThatTheSkewAllows(t *testing.T) {
 				rewrite(b, readyNode(node), func(n *corev1.Node) { metav1.SetMetaDataLabel(&n.ObjectMeta, rack, value) })
 			}
 			b.createPods(kept)
-			b.takeTurns(4)
+			b.runCycles(4)
 			b.wantPullers("during the hold", tc.want)
 			b.kubelet(tc.want, "")
 			b.deletePod(kept)
 			b.createPods(next)
-			b.takeTurns(2)
+			b.runCycles(2)
 			if node := b.current(next).Status.NominatedNodeName; (node == tc.want) != tc.prepared {
 				t.Errorf("the replacement is nominated for %q, want for %s: %t", node, tc.want, tc.prepared)
 			}
@@ -339,12 +339,12 @@ func TestAStatefulReplacementIsNotSentToItsSibling(t *testing.T) {
 		kept.Spec.Volumes = tc.volumes
 		next.Spec.Volumes = tc.volumes
 		b := pullFirstBench(t, 10, nil, db, shop.OutdatedPod(db, 0, "b"), kept)
-		b.takeTurns(4)
+		b.runCycles(4)
 		b.wantPullers(name, tc.pulls)
 		b.kubelet(tc.pulls, "")
 		b.deletePod(kept)
 		b.createPods(next)
-		b.takeTurns(2)
+		b.runCycles(2)
 		if pod := b.current(next); gate.Gated(pod) || pod.Status.NominatedNodeName != tc.nominated {
 			t.Errorf("%s: the replacement is gated: %t, and nominated for %q; want it released to %q", name, gate.Gated(pod), pod.Status.NominatedNodeName, tc.nominated)
 		}

@@ -35,7 +35,7 @@ const restoreAgain = 10 * time.Second
 type priceFunc func(ctx context.Context, template ruleset.Template, pods int) (v1alpha1.PodQuote, error)
 
 // restorer puts back the fields of Deployments that admission changed, when none of their pods is held any more.
-// What it needs to know is on the objects, so a new leader goes on from there. Only the turn uses it.
+// What it needs to know is on the objects, so a new leader goes on from there. Only the cycle uses it.
 type restorer struct {
 	client client.Client
 	events recorder.EventRecorder
@@ -45,7 +45,7 @@ type restorer struct {
 	// retryAt is when a workload may be tried again that the API server refused to change.
 	retryAt map[types.UID]time.Time
 	// resting are Deployments with held pods that need no write until they change. Without it we would look at
-	// them again in the turn of every single pod.
+	// them again in the cycle of every single pod.
 	resting map[types.UID]*appsv1.Deployment
 	// spared says of a workload that all its remaining pods could start together with the last one that did.
 	spared map[workload.Owner]bool
@@ -70,7 +70,7 @@ type fieldWrite struct {
 	err    error
 }
 
-// settle brings the fields of all Deployments to what they should be now. Writes that fail are tried again in a later turn.
+// settle brings the fields of all Deployments to what they should be now. Writes that fail are tried again in a later cycle.
 func (r *restorer) settle(ctx context.Context, now time.Time, tracker *tracking.Tracker, d engine.Decision) {
 	// A slow webhook must not make the heartbeat stale. This is more than the 10 s that a webhook gets by default.
 	ctx, cancel := context.WithTimeout(ctx, heartbeat.Fresh/2)
@@ -147,7 +147,7 @@ func failingOwners(d engine.Decision) map[workload.Owner]bool {
 // deadline runs although new pods are held: the Deployment must report the failure.
 func (r *restorer) altered(tracker *tracking.Tracker, d engine.Decision, failing map[workload.Owner]bool) []workload.Altered {
 	deployments := tracker.Altered()
-	lackOnlyRoom := tracker.LackOnlyRoom(d.Holds)
+	lackOnlyCapacity := tracker.LackOnlyCapacity(d.Holds)
 	spared := map[workload.Owner]bool{}
 	for i := range deployments {
 		altered := &deployments[i]
@@ -156,7 +156,7 @@ func (r *restorer) altered(tracker *tracking.Tracker, d engine.Decision, failing
 		if fails && altered.Held {
 			*altered = tracker.Unheld(*altered)
 		}
-		altered.LacksOnlyRoom = lackOnlyRoom[owner] && !fails
+		altered.LacksOnlyCapacity = lackOnlyCapacity[owner] && !fails
 		if r.spared[owner] {
 			spared[owner] = true
 			altered.Spared = !fails
@@ -182,10 +182,10 @@ func (r *restorer) dateReuses(now time.Time, deployments []workload.Altered) {
 
 // rests reports whether a Deployment has not changed since it needed no write.
 func (r *restorer) rests(altered workload.Altered) bool {
-	return altered.May && altered.Held && !altered.LacksOnlyRoom && r.resting[altered.Deployment.UID] == altered.Deployment
+	return altered.May && altered.Held && !altered.LacksOnlyCapacity && r.resting[altered.Deployment.UID] == altered.Deployment
 }
 
-// noteError logs and tells a failure. An object that is gone or has changed is left to the next turn.
+// noteError logs and tells a failure. An object that is gone or has changed is left to the next cycle.
 func (r *restorer) noteError(ctx context.Context, now time.Time, object client.Object, err error) {
 	if err == nil || apierrors.IsNotFound(err) || apierrors.IsConflict(err) {
 		return
@@ -219,7 +219,7 @@ func (r *restorer) settleDeployment(ctx context.Context, now time.Time, altered 
 // prepare has a Deployment keep its old pods while new ones wait.
 func (r *restorer) prepare(ctx context.Context, deployment *appsv1.Deployment) error {
 	next := deployment.DeepCopy()
-	gate.AskToImpose(next)
+	gate.RequestOverride(next)
 	_, err := r.ask(ctx, deployment, next)
 	return err
 }
@@ -234,7 +234,7 @@ func (r *restorer) ask(ctx context.Context, before, written *appsv1.Deployment) 
 		}
 	}
 	next := written.DeepCopy()
-	if !gate.Obey(next) {
+	if !gate.ApplyRequest(next) {
 		return false, nil
 	}
 	return true, patch(ctx, r.client, written, next)

@@ -122,12 +122,12 @@ func (c *simulation) status(d *appsv1.Deployment, available int32) {
 func (c *simulation) releasePods() {
 	for i, p := range c.pods {
 		c.pods[i] = p.DeepCopy()
-		gate.Release(c.pods[i], gate.Letting{Mark: v1alpha1.ReleaseMark{Time: c.now}})
+		gate.Release(c.pods[i], gate.ReleaseOptions{Mark: v1alpha1.ReleaseMark{Time: c.now}})
 	}
 }
 
-// turn restores the fields as a leader does that has just started.
-func (c *simulation) turn() {
+// cycle restores the fields as a leader does that has just started.
+func (c *simulation) cycle() {
 	tracker := tracking.NewTracker()
 	rules, err := ruleset.NewRules([]v1alpha1.PullBudget{*shop.Budget(5)}, []v1alpha1.PacePolicy{*shop.Policy()})
 	if err != nil {
@@ -157,7 +157,7 @@ func makeSimulation(t *testing.T) *simulation {
 		t.Fatal(err)
 	}
 	known := shop.Cluster(shop.Namespace(nil), shop.Budget(5), shop.Policy()).Build()
-	w := webhook.New(webhook.Options{Client: known, Scheme: known.Scheme(), Clock: clocktesting.NewFakePassiveClock(shop.Start), Namespace: v1alpha1.Namespace, Beating: func() bool { return true }})
+	w := webhook.New(webhook.Options{Client: known, Scheme: known.Scheme(), Clock: clocktesting.NewFakePassiveClock(shop.Start), Namespace: v1alpha1.Namespace, ControllerRuns: func() bool { return true }})
 	if err := w.ReadRules(t.Context()); err != nil {
 		t.Fatal(err)
 	}
@@ -259,7 +259,7 @@ func TestAUserGetsBackWhatTheUserWantedLast(t *testing.T) {
 			"control":   func(*rapid.T) { c.runControllers() },
 			"let go":    func(*rapid.T) { c.releasePods() },
 			"time":      func(*rapid.T) { c.now = c.now.Add(3 * time.Second) },
-			"turn":      func(*rapid.T) { c.turn() },
+			"turn":      func(*rapid.T) { c.cycle() },
 			"": func(rt *rapid.T) {
 				d := shop.Web(rt, c.client)
 				if saved, ok := gate.SavedOf(d); ok && !c.webhookDown && saved.Strategy() && !gate.IsZero(saved.MaxUnavailable) && d.Labels[v1alpha1.LabelHeld] == "" {
@@ -273,7 +273,7 @@ func TestAUserGetsBackWhatTheUserWantedLast(t *testing.T) {
 		c.status(shop.Web(rt, c.client), int32(len(c.pods)))
 		for range 5 {
 			c.now = c.now.Add(10 * time.Second)
-			c.turn()
+			c.cycle()
 			c.status(shop.Web(rt, c.client), int32(len(c.pods)))
 		}
 		if got, want := shop.Fields(shop.Web(rt, c.client)), shop.Fields(c.wanted); got != want {

@@ -49,20 +49,20 @@ func TestOldPodsStayWhenNewOnesWait(t *testing.T) {
 	}
 }
 
-// On full nodes, a rollout makes room by deleting old pods. With maxUnavailable at 0 it would wait for the autoscaler.
-func TestARolloutThatLacksOnlyRoomGetsItsMaxUnavailableBack(t *testing.T) {
+// On full nodes, a rollout makes capacity by deleting old pods. With maxUnavailable at 0 it would wait for the autoscaler.
+func TestARolloutThatLacksOnlyCapacityGetsItsMaxUnavailableBack(t *testing.T) {
 	t.Parallel()
-	for _, lacksOnlyRoom := range []bool{false, true} {
+	for _, lacksOnlyCapacity := range []bool{false, true} {
 		held := shop.HeldDeployment(func(d *appsv1.Deployment) {
 			d.Annotations["deployment.kubernetes.io/revision"], d.Status.ObservedGeneration = "1", 1
 		})
 		b := makeBench(t, interceptor.Funcs{}, shop.Budget(1), shop.Policy(), shop.Namespace(nil), held, shop.Pod(1), shop.ReplicaSet("v1", 1))
-		d := engine.Decision{Holds: []engine.Hold{{Group: webGroup(b), Count: 1, NodesFor: 1, Rest: lacksOnlyRoom}}}
-		b.turn.restorer.settle(t.Context(), shop.Start, b.turn.objects.tracker, d)
+		d := engine.Decision{Holds: []engine.Hold{{Group: webGroup(b), Count: 1, NodesFor: 1, Rest: lacksOnlyCapacity}}}
+		b.cycle.restorer.settle(t.Context(), shop.Start, b.cycle.objects.tracker, d)
 		web := shop.Web(t, b.client)
 		saved, isHeld := gate.SavedOf(web)
-		if !isHeld || saved.Strategy() == lacksOnlyRoom || *web.Spec.ProgressDeadlineSeconds != gate.Lifted {
-			t.Errorf("lacks only room: %t. The Deployment has %s, and must keep the deadline of a hold", lacksOnlyRoom, shop.Fields(web))
+		if !isHeld || saved.Strategy() == lacksOnlyCapacity || *web.Spec.ProgressDeadlineSeconds != gate.Lifted {
+			t.Errorf("lacks only room: %t. The Deployment has %s, and must keep the deadline of a hold", lacksOnlyCapacity, shop.Fields(web))
 		}
 	}
 }
@@ -88,7 +88,7 @@ func TestASecondAttemptKeepsItsOldPodsUntilItStandsStill(t *testing.T) {
 	}
 }
 
-func TestTheTurnPutsFieldsBack(t *testing.T) {
+func TestTheCyclePutsFieldsBack(t *testing.T) {
 	t.Parallel()
 	cases := map[string]struct {
 		deployment *appsv1.Deployment
@@ -148,7 +148,7 @@ func TestAPausedRolloutGoesOnWhenItsFirstPodsCanBePaid(t *testing.T) {
 	t.Parallel()
 	b := makeBench(t, interceptor.Funcs{}, shop.Budget(1), shop.Policy(), shop.Namespace(nil), shop.PausedDeployment())
 	verdict, asked := v1alpha1.QuoteHold, 0
-	b.turn.restorer.price = func(_ context.Context, template ruleset.Template, pods int) (v1alpha1.PodQuote, error) {
+	b.cycle.restorer.price = func(_ context.Context, template ruleset.Template, pods int) (v1alpha1.PodQuote, error) {
 		asked = pods
 		if template.Owner.Name != "web" || template.Namespace.Name != "shop" {
 			t.Errorf("priced %+v", template.Owner)
@@ -213,7 +213,7 @@ func TestARolloutThatFailsMissesItsDeadline(t *testing.T) {
 		})
 		b := makeBench(t, interceptor.Funcs{}, shop.Budget(1), shop.Policy(), shop.Namespace(nil), web,
 			shop.ReplicaSet("v1", 1, func(rs *appsv1.ReplicaSet) { rs.Spec.Replicas = new(int32(1)) }), shop.Pod(1))
-		b.turn.restorer.settle(t.Context(), shop.Start.Add(time.Minute), b.turn.objects.tracker, engine.Decision{Failing: tc.failing})
+		b.cycle.restorer.settle(t.Context(), shop.Start.Add(time.Minute), b.cycle.objects.tracker, engine.Decision{Failing: tc.failing})
 		if got := *shop.Web(t, b.client).Spec.ProgressDeadlineSeconds; got != tc.want {
 			t.Errorf("%s: a deadline of %d s, want %d", name, got, tc.want)
 		}
@@ -226,7 +226,7 @@ func TestAPauseLiftsNoDeadline(t *testing.T) {
 	for want, failing := range map[string][]engine.Failing{shop.Imposed: nil, shop.Untouched: {{Workload: "Deployment/shop/web"}}} {
 		web := shop.Deployment(func(d *appsv1.Deployment) { d.Annotations = map[string]string{} })
 		b := makeBench(t, interceptor.Funcs{}, shop.Budget(1), shop.Policy(), shop.Namespace(nil), web, shop.Pod(1), shop.ReplicaSet("v1", 1))
-		b.turn.restorer.settle(t.Context(), shop.Start, b.turn.objects.tracker, engine.Decision{Failing: failing})
+		b.cycle.restorer.settle(t.Context(), shop.Start, b.cycle.objects.tracker, engine.Decision{Failing: failing})
 		if got := shop.Fields(shop.Web(t, b.client)); got != want {
 			t.Errorf("with %+v:\ngot  %s\nwant %s", failing, got, want)
 		}
@@ -267,7 +267,7 @@ func TestARefusedRestoreIsSaidAndTriedAgainLater(t *testing.T) {
 // A Deployment with a held pod needs another look only when it changes or the pod starts.
 func TestAHeldDeploymentRestsUntilItChanges(t *testing.T) {
 	t.Parallel()
-	released := func(p *corev1.Pod) { gate.Release(p, gate.Letting{}) }
+	released := func(p *corev1.Pod) { gate.Release(p, gate.ReleaseOptions{}) }
 	for name, tc := range map[string]struct {
 		change func(*tracking.Tracker)
 		rests  bool
@@ -291,16 +291,16 @@ func TestAHeldDeploymentRestsUntilItChanges(t *testing.T) {
 			if err := b.take(0); err != nil {
 				t.Fatal(err)
 			}
-			tracker := b.turn.objects.tracker
+			tracker := b.cycle.objects.tracker
 			tc.change(tracker)
-			if got := slices.ContainsFunc(tracker.Altered(), b.turn.restorer.rests); got != tc.rests {
+			if got := slices.ContainsFunc(tracker.Altered(), b.cycle.restorer.rests); got != tc.rests {
 				t.Errorf("the Deployment rests: %v, want %v", got, tc.rests)
 			}
 		})
 	}
 }
 
-// BenchmarkSettleHeld measures a turn with 500 Deployments that have a held pod and need no write.
+// BenchmarkSettleHeld measures a cycle with 500 Deployments that have a held pod and need no write.
 func BenchmarkSettleHeld(b *testing.B) {
 	const deployments = 500
 	tracker := tracking.NewTracker()

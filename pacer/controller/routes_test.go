@@ -83,7 +83,7 @@ func startReplica(t *testing.T, readsAtOnce int) *replica {
 	r.removal = &removal{client: cached, namespace: v1alpha1.Namespace, newFailsafe: func() *failsafe.Failsafe { return failsafe.Beside(writer, r.events, clock) }}
 	r.admission = webhook.New(webhook.Options{
 		Client: cached, Live: limited, Cache: &informertest.FakeInformers{Scheme: cached.Scheme()}, Scheme: cached.Scheme(), Clock: clock,
-		Namespace: v1alpha1.Namespace, Beating: func() bool { return !r.removal.underWay(t.Context()) },
+		Namespace: v1alpha1.Namespace, ControllerRuns: func() bool { return !r.removal.underWay(t.Context()) },
 		Manifests: func(context.Context, ruleset.Budgeted) int { return 1 }, Admitted: func(ruleset.Verdict) {},
 		Writer: writer, StatusWriter: writer.Status(), Events: r.events, DeletionJudged: func(v1alpha1.Mode, string) {},
 		Probe: func(context.Context, ruleset.Budgeted, bool) pullfirst.Risk { return pullfirst.ImageMissing },

@@ -133,7 +133,7 @@ type Options struct {
 	Namespace string
 	// Identity names this replica in the heartbeat. In a cluster it is the name of its pod.
 	Identity string
-	// LeaderElect lets one of several replicas take turns.
+	// LeaderElect lets one of several replicas run the scheduling cycles.
 	LeaderElect bool
 	// WebhookPort serves admission and /v1/budgets; 10250.
 	WebhookPort int

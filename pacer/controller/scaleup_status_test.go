@@ -81,7 +81,7 @@ func TestBootTimesOutlastAChangeOfLeader(t *testing.T) {
 	budget := shop.Budget(100)
 	budget.Status.BootTimes = v1alpha1.NewBootTimes([]engine.BootTime{{Pool: "general", Took: 40 * time.Second}})
 	b := makeBench(t, interceptor.Funcs{}, shop.Namespace(nil), shop.Policy(), budget)
-	b.takeTurns(3)
+	b.runCycles(3)
 	if err := b.client.Get(t.Context(), client.ObjectKeyFromObject(budget), budget); err != nil {
 		t.Fatal(err)
 	}

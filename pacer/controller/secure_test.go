@@ -93,11 +93,11 @@ func TestAuthorizedBudgetsNeedMoreThanAToken(t *testing.T) {
 	b := makeBench(t, interceptor.Funcs{}) // its API server knows every token, and permits callers nothing
 	b.settle()
 	for authorize, want := range map[bool]int{false: http.StatusOK, true: http.StatusForbidden} {
-		b.turn.budgets.Authorize = authorize
+		b.cycle.budgets.Authorize = authorize
 		request := httptest.NewRequestWithContext(t.Context(), http.MethodGet, status.BudgetsPath, nil)
 		request.Header.Set("Authorization", "Bearer tenant")
 		answer := httptest.NewRecorder()
-		b.turn.budgets.ServeHTTP(answer, request)
+		b.cycle.budgets.ServeHTTP(answer, request)
 		if answer.Code != want {
 			t.Errorf("authorize %t: status %d, want %d", authorize, answer.Code, want)
 		}

@@ -114,13 +114,13 @@ func TestShadowDecidesFirstWhatEnforceDecides(t *testing.T) {
 		}
 		b.clock.Step(time.Second)
 		now := b.clock.Now()
-		b.turn.observe(t.Context(), now)
+		b.cycle.observe(t.Context(), now)
 		if b == enforce {
-			first[i] = b.turn.engines.acting.Decide(now)
+			first[i] = b.cycle.engines.acting.Decide(now)
 		} else {
-			b.turn.engines.acting.Decide(now)
-			b.turn.engines.shadow.decide(now, b.turn.engines.acting.Engine, b.turn.objects.tracker)
-			first[i] = b.turn.engines.shadow.last
+			b.cycle.engines.acting.Decide(now)
+			b.cycle.engines.shadow.decide(now, b.cycle.engines.acting.Engine, b.cycle.objects.tracker)
+			first[i] = b.cycle.engines.shadow.last
 		}
 		first[i].ID = "" // names the events that were seen, which differ
 	}
@@ -195,7 +195,7 @@ func TestShadowEndsWithItsPolicy(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if b.turn.engines.shadow.shadow == nil {
+	if b.cycle.engines.shadow.shadow == nil {
 		t.Fatal("no shadow runs beside a policy in mode Shadow")
 	}
 	pods := b.shadowOf("default").Pods
@@ -211,7 +211,7 @@ func TestShadowEndsWithItsPolicy(t *testing.T) {
 	if err := b.take(settled); err != nil {
 		t.Fatal(err)
 	}
-	if b.turn.engines.shadow.shadow != nil {
+	if b.cycle.engines.shadow.shadow != nil {
 		t.Error("a shadow runs although no policy is in mode Shadow")
 	}
 	if s := b.shadowOf("default"); s == nil || s.Pods != pods || pods == 0 {
@@ -222,7 +222,7 @@ func TestShadowEndsWithItsPolicy(t *testing.T) {
 // No pod waits, but some would in mode Enforce.
 func TestProbesHurryForTheShadow(t *testing.T) {
 	t.Parallel()
-	w := &shadowMode{shadow: makeShadowBench(t, shadowPolicy(), 1).turn.engines.shadow.shadow}
+	w := &shadowMode{shadow: makeShadowBench(t, shadowPolicy(), 1).cycle.engines.shadow.shadow}
 	now := shop.Start
 	w.last = engine.Decision{Wake: now.Add(3 * time.Second),
 		Accounts: []engine.View{{Account: "waits", Held: 1}, {Account: "idles"}, {Account: "unasked", Held: 1}},

@@ -48,7 +48,7 @@ func TestTheNextLeaderKnowsWhichPodsAreRepairs(t *testing.T) {
 	}
 }
 
-// The last pod of a rollout gets ready, and a drain takes half of the pods, all between two turns.
+// The last pod of a rollout gets ready, and a drain takes half of the pods, all between two cycles.
 func TestADrainRightAfterARolloutLeavesRepairs(t *testing.T) {
 	t.Parallel()
 	feed, objects := newFeed(), newObjects()

@@ -58,10 +58,10 @@ func TestASilentDowngradeIsSaid(t *testing.T) {
 		t.Errorf("events %q, want one on the Deployment", said)
 	}
 	for i := 1; i <= 2; i++ {
-		b.turn.feed.put(shop.Pod(i, func(p *corev1.Pod) { p.Spec.ImagePullSecrets = []corev1.LocalObjectReference{{Name: "hub"}} }), false)
+		b.cycle.feed.put(shop.Pod(i, func(p *corev1.Pod) { p.Spec.ImagePullSecrets = []corev1.LocalObjectReference{{Name: "hub"}} }), false)
 	}
 	b.clock.Step(10 * time.Second)
-	if _, err := b.turn.take(t.Context()); err != nil {
+	if _, err := b.cycle.run(t.Context()); err != nil {
 		t.Fatalf("turn: %v", err)
 	}
 	if c := condition(); c.Status != "True" {
@@ -94,7 +94,7 @@ func TestOverlappedIsWrittenAndTakenBack(t *testing.T) {
 	if err := b.client.Delete(t.Context(), old); err != nil {
 		t.Fatal(err)
 	}
-	b.turn.feed.put(old, true)
+	b.cycle.feed.put(old, true)
 	if c := overlapped("young"); c != nil {
 		t.Errorf("after the older is gone: %+v, want none", c)
 	}
@@ -144,16 +144,16 @@ func TestPodsThatSlippedByAreToldOf(t *testing.T) {
 	opted.ManagedFields = []metav1.ManagedFieldsEntry{{Manager: "kim", Operation: metav1.ManagedFieldsOperationUpdate, Time: new(metav1.NewTime(shop.Start.Add(-time.Hour))),
 		FieldsType: "FieldsV1", FieldsV1: metav1.NewFieldsV1(`{"f:metadata":{"f:labels":{"f:pullpace.dev/pace":{}}}}`)}}
 	slippedPod := func(p *corev1.Pod) {
-		gate.Release(p, gate.Letting{})
+		gate.Release(p, gate.ReleaseOptions{})
 		p.Annotations = nil
 	}
 	b := makeBench(t, interceptor.Funcs{}, shop.Namespace(nil), shop.Policy(), shop.Budget(5), shop.Pod(1, slippedPod), shop.Pod(2, slippedPod), shop.Pod(3))
-	b.turn.feed.put(opted, false) // a client in memory keeps no managed fields
+	b.cycle.feed.put(opted, false) // a client in memory keeps no managed fields
 	for range 2 {
 		if err := b.take(3 * time.Second); err != nil {
 			t.Fatal(err)
 		}
-		b.turn.feed.put(opted, false)
+		b.cycle.feed.put(opted, false)
 	}
 	var policy v1alpha1.PacePolicy
 	if err := b.client.Get(t.Context(), client.ObjectKey{Name: "default"}, &policy); err != nil {
@@ -190,7 +190,7 @@ func TestABudgetSaysThatItPacesPaceItself(t *testing.T) {
 				tc.edit(budget)
 			}
 			b := makeBench(t, interceptor.Funcs{}, shop.Namespace(nil), shop.Policy(), budget, self, shop.OwnNamespace(v1alpha1.LabelPaceProof))
-			b.turn.self = client.ObjectKeyFromObject(self)
+			b.cycle.self = client.ObjectKeyFromObject(self)
 			b.see()
 			if err := b.take(3 * time.Second); err != nil {
 				t.Fatal(err)
@@ -223,7 +223,7 @@ func TestHeadsThatCostEndProbes(t *testing.T) {
 		}
 		return &got
 	}
-	turns := func(n int) {
+	cycles := func(n int) {
 		t.Helper()
 		for range n {
 			if err := b.take(20 * time.Second); err != nil {
@@ -235,7 +235,7 @@ func TestHeadsThatCostEndProbes(t *testing.T) {
 		if n > 100 {
 			t.Fatalf("%d HEADs took a unit each, and nobody found out: %+v", b.registry.probes, read().Status.Accounts)
 		}
-		turns(1)
+		cycles(1)
 	}
 	found := b.registry.probes
 	if found > 10 {
@@ -256,7 +256,7 @@ func TestHeadsThatCostEndProbes(t *testing.T) {
 		t.Fatal(err)
 	}
 	b.see()
-	turns(30)
+	cycles(30)
 	if b.registry.probes != found || b.registry.looks != looks {
 		t.Errorf("%d more probes and %d more looks at images, want none", b.registry.probes-found, b.registry.looks-looks)
 	}
@@ -268,7 +268,7 @@ func TestHeadsThatCostEndProbes(t *testing.T) {
 		t.Fatal(err)
 	}
 	b.see()
-	turns(3)
+	cycles(3)
 	if got := read(); got.ProbesCharged() || got.Status.Accounts[0].Grade != "OK" {
 		t.Errorf("with another spec: %+v, want readings again", got.Status.Accounts)
 	}
@@ -301,7 +301,7 @@ func TestStatusesAreWrittenSideBySide(t *testing.T) {
 	}
 }
 
-// One status cannot be written. The others are, and the turn does not count as completed.
+// One status cannot be written. The others are, and the cycle does not count as completed.
 func TestAStatusThatIsRefusedKeepsNoOtherBack(t *testing.T) {
 	t.Parallel()
 	broken := shop.Budget(50)

@@ -30,7 +30,7 @@ import (
 )
 
 // rolloutSteps answers steps of Argo Rollouts. The pods that a step will make count as waiting, and when all of them
-// may start, the answer is to go on. Only the turn uses it.
+// may start, the answer is to go on. Only the cycle uses it.
 type rolloutSteps struct {
 	client    client.Client
 	events    recorder.EventRecorder

@@ -71,10 +71,10 @@ func heldRollouts(b *testing.B, n int) (*rolloutSteps, *argo.Watch, []string) {
 	return s, waiting, asks
 }
 
-// asksEvery is how often a Rollout asks with the templates that we ship. turnEvery is how often turns are taken here.
+// asksEvery is how often a Rollout asks with the templates that we ship. cycleEvery is how often turns are taken here.
 const (
-	asksEvery = 20 * time.Second
-	turnEvery = time.Second
+	asksEvery  = 20 * time.Second
+	cycleEvery = time.Second
 )
 
 // BenchmarkGatePolledBy1000HeldRollouts lets each Rollout ask over HTTP every 20 s while turns are taken. One
@@ -91,14 +91,14 @@ func BenchmarkGatePolledBy1000HeldRollouts(b *testing.B) {
 		b.Fatalf("answer %+v, want a hold", a)
 	}
 	stop := make(chan struct{})
-	var turns sync.WaitGroup
-	turns.Go(func() { takeTurns(steps, stop) })
+	var cycles sync.WaitGroup
+	cycles.Go(func() { runCycles(steps, stop) })
 	var took []time.Duration
 	for range b.N {
 		took = append(took, poll(b, server.URL+workload.GatePath, asks)...)
 	}
 	close(stop)
-	turns.Wait()
+	cycles.Wait()
 	slices.Sort(took)
 	b.ReportMetric(float64(took[len(took)/2].Microseconds()), "p50-µs")
 	b.ReportMetric(float64(took[len(took)*99/100].Microseconds()), "p99-µs")
@@ -116,9 +116,9 @@ func heap() float64 {
 	return float64(m.HeapAlloc)
 }
 
-// takeTurns answers the steps each second until it is stopped.
-func takeTurns(steps *rolloutSteps, stop <-chan struct{}) {
-	tick := time.NewTicker(turnEvery)
+// runCycles answers the steps each second until it is stopped.
+func runCycles(steps *rolloutSteps, stop <-chan struct{}) {
+	tick := time.NewTicker(cycleEvery)
 	defer tick.Stop()
 	for {
 		select {
@@ -172,8 +172,8 @@ func askHeld(url, question string) error {
 	return err
 }
 
-// BenchmarkTurnOf1000HeldRollouts measures what 1000 held Rollouts add to a turn.
-func BenchmarkTurnOf1000HeldRollouts(b *testing.B) {
+// BenchmarkCycleOf1000HeldRollouts measures what 1000 held Rollouts add to a cycle.
+func BenchmarkCycleOf1000HeldRollouts(b *testing.B) {
 	steps, _, _ := heldRollouts(b, 1000)
 	for b.Loop() {
 		now := time.Now()

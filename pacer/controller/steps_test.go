@@ -51,11 +51,11 @@ func onSixNodes(more ...client.Object) []client.Object {
 	return append(more, shop.Policy(), shop.Namespace(nil))
 }
 
-// argo shows objects of Argo to the turn and to the gate.
+// argo shows objects of Argo to the cycle and to the gate.
 func (b *bench) argo(objects ...*unstructured.Unstructured) {
 	b.t.Helper()
 	for _, object := range objects {
-		b.turn.feed.seeArgo(b.rollouts, nil, object)
+		b.cycle.feed.seeArgo(b.rollouts, nil, object)
 	}
 }
 
@@ -89,7 +89,7 @@ func TestAStepWaitsForBudgetAndGoes(t *testing.T) {
 	// The three pods are there. One unit is left, so the next three wait.
 	b.argo(shop.Rollout(1), shop.Run("0", "Successful", `{"decision":"allow"}`))
 	for i := range 3 {
-		b.turn.feed.put(canaryPod(i, func(p *corev1.Pod) { p.Spec.NodeName = fmt.Sprint("n", i) }), false)
+		b.cycle.feed.put(canaryPod(i, func(p *corev1.Pod) { p.Spec.NodeName = fmt.Sprint("n", i) }), false)
 	}
 	b.argo(shop.Rollout(2), shop.Run("2", "", ""))
 	b.mustTake(time.Second)
@@ -115,7 +115,7 @@ func TestWhatTheGateOpenedIsBookedOnce(t *testing.T) {
 		t.Fatalf("answer %+v, want allow", a)
 	}
 	books := func() core.Units {
-		v := b.turn.engines.acting.Decide(b.clock.Now()).Accounts[0]
+		v := b.cycle.engines.acting.Decide(b.clock.Now()).Accounts[0]
 		return v.Reserved + v.Ungated
 	}
 	if n := books(); n != 3 {
@@ -123,7 +123,7 @@ func TestWhatTheGateOpenedIsBookedOnce(t *testing.T) {
 	}
 	b.argo(shop.Rollout(1), shop.Run("0", "Successful", `{"decision":"allow"}`))
 	for i := range 3 {
-		b.turn.feed.put(canaryPod(i, func(p *corev1.Pod) { p.Spec.NodeName = fmt.Sprint("n", i) }), false)
+		b.cycle.feed.put(canaryPod(i, func(p *corev1.Pod) { p.Spec.NodeName = fmt.Sprint("n", i) }), false)
 		b.mustTake(100 * time.Millisecond)
 		if n := books(); n != 3 {
 			t.Errorf("%d units are booked after pod %d came, want 3", n, i)
@@ -137,7 +137,7 @@ func TestANewLeaderKnowsWhatWasAllowedAndWhoWaits(t *testing.T) {
 	again := b.restart()
 	again.argo(shop.Rollout(1), shop.Run("0", "Successful", `{"decision":"allow","reason":"Budget"}`))
 	again.mustTake(0)
-	if v := again.turn.engines.acting.Decide(again.clock.Now()).Accounts[0]; v.Reserved != 3 {
+	if v := again.cycle.engines.acting.Decide(again.clock.Now()).Accounts[0]; v.Reserved != 3 {
 		t.Errorf("%d units are reserved, want 3 for what the last leader allowed", v.Reserved)
 	}
 	budget := shop.Budget(100)
@@ -145,7 +145,7 @@ func TestANewLeaderKnowsWhatWasAllowedAndWhoWaits(t *testing.T) {
 	held := makeBench(t, interceptor.Funcs{}, onSixNodes(budget)...)
 	held.argo(shop.Rollout(0), shop.Run("0", "Running", `{"decision":"hold"}`))
 	held.mustTake(0)
-	if v := held.turn.engines.acting.Decide(held.clock.Now()).Accounts[0]; v.Held != 3 {
+	if v := held.cycle.engines.acting.Decide(held.clock.Now()).Accounts[0]; v.Held != 3 {
 		t.Errorf("%d pods are held, want the three that the run waits for before it asks again", v.Held)
 	}
 }
@@ -176,9 +176,9 @@ func TestWhatReleasesAClaim(t *testing.T) {
 		},
 		"its run ended": func(b *bench) { b.argo(shop.Run("0", "Failed", `{"decision":"hold"}`)) },
 		"its run is gone": func(b *bench) {
-			b.turn.feed.seeArgo(b.rollouts, shop.Run("0", "Running", ""), nil)
+			b.cycle.feed.seeArgo(b.rollouts, shop.Run("0", "Running", ""), nil)
 		},
-		"its rollout is gone": func(b *bench) { b.turn.feed.seeArgo(b.rollouts, shop.Rollout(0), nil) },
+		"its rollout is gone": func(b *bench) { b.cycle.feed.seeArgo(b.rollouts, shop.Rollout(0), nil) },
 		"nobody asks any more": func(b *bench) {
 			b.clock.Step(intake.QuestionTTL + time.Second)
 		},
@@ -192,7 +192,7 @@ func TestWhatReleasesAClaim(t *testing.T) {
 			}
 			end(b)
 			b.mustTake(time.Second)
-			if v := b.turn.engines.acting.Decide(b.clock.Now()).Accounts[0]; v.Held != 0 {
+			if v := b.cycle.engines.acting.Decide(b.clock.Now()).Accounts[0]; v.Held != 0 {
 				t.Errorf("%d pods are held still", v.Held)
 			}
 		})
@@ -218,7 +218,7 @@ func TestARestartLeavesAClaimAlone(t *testing.T) {
 	restarted.Object["spec"].(map[string]any)["restartAt"] = "2026-03-01T12:00:05Z"
 	b.argo(restarted)
 	b.mustTake(time.Second)
-	if v := b.turn.engines.acting.Decide(b.clock.Now()).Accounts[0]; v.Held != 3 {
+	if v := b.cycle.engines.acting.Decide(b.clock.Now()).Accounts[0]; v.Held != 3 {
 		t.Errorf("%d pods are held, want the three of the step still", v.Held)
 	}
 }
@@ -277,7 +277,7 @@ func TestHealthOfARollout(t *testing.T) {
 				b.registry.missing = "docker.io/acme/web:2"
 			}
 			b.argo(shop.Rollout(1), shop.Run(workload.StepHealth, "", ""))
-			b.turn.feed.put(canaryPod(1, tc.pod), false)
+			b.cycle.feed.put(canaryPod(1, tc.pod), false)
 			for range 2 { // the registry answers between them
 				b.mustTake(settled)
 			}
@@ -294,7 +294,7 @@ func TestACanaryThatFailsForAWholeWindowIsAborted(t *testing.T) {
 	t.Parallel()
 	b := makeBench(t, interceptor.Funcs{}, onSixNodes(shop.Budget(100), shop.Rollout(1))...)
 	b.argo(shop.Rollout(1), shop.Run(workload.StepHealth, "", ""))
-	b.turn.feed.put(canaryPod(1, func(p *corev1.Pod) {
+	b.cycle.feed.put(canaryPod(1, func(p *corev1.Pod) {
 		p.Spec.NodeName = "n1"
 		failure := &corev1.ContainerStateWaiting{Reason: "ErrImagePull", Message: "tls: failed to verify certificate: x509: certificate signed by unknown authority"}
 		p.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "app", State: corev1.ContainerState{Waiting: failure}}}
@@ -324,7 +324,7 @@ func TestARunThatNamesSomebodyElsesRolloutHoldsNobody(t *testing.T) {
 	if a.Decision != workload.Wait || a.Reason != core.Unverified || a.Need != 0 {
 		t.Errorf("answer %+v, want nothing of the claim of another", a)
 	}
-	if v := b.turn.engines.acting.Decide(b.clock.Now()).Accounts[0]; v.Held != 0 || v.Reserved != 0 {
+	if v := b.cycle.engines.acting.Decide(b.clock.Now()).Accounts[0]; v.Held != 0 || v.Reserved != 0 {
 		t.Errorf("books %+v, want nothing held and nothing reserved", v)
 	}
 }
@@ -388,7 +388,7 @@ func TestARolloutThatWeFrozeGoesOn(t *testing.T) {
 			}}, onSixNodes(budget)...)
 			b.argo(tc.rollout, tc.run)
 			if tc.pod != nil {
-				b.turn.feed.put(tc.pod, false)
+				b.cycle.feed.put(tc.pod, false)
 			}
 			for range 3 {
 				b.mustTake(time.Second)
@@ -450,7 +450,7 @@ func TestABadImageIsAbortedWhereAPolicySaysSo(t *testing.T) {
 			}}, objects...)
 			b.registry.missing = "docker.io/acme/web:2"
 			b.argo(tc.rollout)
-			b.turn.feed.put(bad, false)
+			b.cycle.feed.put(bad, false)
 			for range 3 {
 				b.mustTake(time.Second)
 			}

@@ -42,7 +42,7 @@ const (
 )
 
 // suspensions tracks where the API server rejects releases: in which namespaces, and whether on nodes. Pace gates no
-// pod there, because it might not be able to release it. Deletions are still held. Only the turn uses this type.
+// pod there, because it might not be able to release it. Deletions are still held. Only the cycle uses this type.
 type suspensions struct {
 	client  client.Reader
 	events  recorder.EventRecorder

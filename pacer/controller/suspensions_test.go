@@ -157,7 +157,7 @@ func TestASuspensionEndsAfterItsPodsWereReplaced(t *testing.T) {
 				if err := b.client.Delete(t.Context(), pod); err != nil {
 					t.Fatal(err)
 				}
-				b.turn.feed.put(pod, true)
+				b.cycle.feed.put(pod, true)
 			}
 			policy.rejects = nothing
 			b.mustTake(trialAfter)
@@ -176,12 +176,12 @@ func TestNoFurtherNodeIsHeldAfterARejectedRelease(t *testing.T) {
 	t.Parallel()
 	policy := newPolicyEngine(nothing)
 	b := makeBench(t, policy.funcs(), scaleUp(1, fourNewNodes()...)...)
-	b.takeTurns(1)
+	b.runCycles(1)
 	b.editNode("new-2", func(n *corev1.Node) {
 		n.Annotations[v1alpha1.AnnotationOverride] = v1alpha1.Order{By: "ann", Reason: "now", At: b.clock.Now(), Now: true}.String()
 	})
 	policy.rejects = func(o client.Object) bool { return o.GetName() == "new-2" }
-	b.takeTurns(1)
+	b.runCycles(1)
 	if err := b.client.Create(t.Context(), newNode("late")); err != nil {
 		t.Fatal(err)
 	}
@@ -212,7 +212,7 @@ func TestARejectedPatchIsRepeatedOnceUnderTheRetryManager(t *testing.T) {
 	if err := c.Get(t.Context(), client.ObjectKeyFromObject(shop.Pod(1)), &pod); err != nil {
 		t.Fatal(err)
 	}
-	err := (&writer{client: c, live: c}).releasePod(t.Context(), &pod, gate.Letting{})
+	err := (&writer{client: c, live: c}).releasePod(t.Context(), &pod, gate.ReleaseOptions{})
 	if err != nil || !slices.Equal(managers, []string{v1alpha1.FieldManager, refusal.RetryManager}) {
 		t.Errorf("error %v after patches by %v", err, managers)
 	}

@@ -84,10 +84,10 @@ func TestDiscoveredPullBudgetsExpireWithoutPods(t *testing.T) {
 		}
 		return n
 	}
-	b.turn.metrics.Probed("unused.corp/anonymous", "2xx")
-	b.turn.metrics.Lost("unused.corp", 0)
-	b.turn.metrics.ExpectPulls([]string{"unused.corp"})
-	b.turn.feed.put(discovered("unused.corp"), true)
+	b.cycle.metrics.Probed("unused.corp/anonymous", "2xx")
+	b.cycle.metrics.Lost("unused.corp", 0)
+	b.cycle.metrics.ExpectPulls([]string{"unused.corp"})
+	b.cycle.feed.put(discovered("unused.corp"), true)
 	b.settle()
 	if n := series(); n > 0 {
 		t.Errorf("%d series of the deleted PullBudget are left", n)

@@ -24,14 +24,14 @@ import (
 	"github.com/pullpace/pace/pacer/kube/workload"
 )
 
-// changeOrder returns the kinds whose changes a turn observes, in that order. An object is understood through
+// changeOrder returns the kinds whose changes a cycle observes, in that order. An object is understood through
 // those before it: a node through its NodePool, a pod through its rules, its owner and its node, and a Rollout
 // through its pods.
 func changeOrder() []client.Object {
 	return slices.Concat(karpenterKinds(), watchedKinds(), argoKinds())
 }
 
-// watchedKinds returns an empty object of each kind that every cluster has and that the turn watches.
+// watchedKinds returns an empty object of each kind that every cluster has and that the cycle watches.
 func watchedKinds() []client.Object { return permittedKinds(false) }
 
 // permittedKinds returns the [watchedKinds] that the installation may read.
@@ -63,7 +63,7 @@ func watchKinds(ctx context.Context, from cache.Informers, see func(before, afte
 const (
 	// lookForKindsEvery is how often we look whether the API server knows optional kinds by now.
 	lookForKindsEvery = 30 * time.Second
-	// readKindsWithin is how long the first turn waits for the objects of optional kinds.
+	// readKindsWithin is how long the first cycle waits for the objects of optional kinds.
 	readKindsWithin = 10 * time.Second
 )
 
@@ -87,7 +87,7 @@ func findOptionalKinds(from cluster.Cluster, f *feed, rollouts *argo.Watch) []op
 	}
 }
 
-// seeArgo shows a change to rollouts, which notice steps that go past their gate, and to the turn.
+// seeArgo shows a change to rollouts, which notice steps that go past their gate, and to the cycle.
 func (f *feed) seeArgo(rollouts *argo.Watch, before, after client.Object) {
 	rollouts.See(cmp.Or(after, before).(*unstructured.Unstructured), after == nil)
 	f.see(before, after)

@@ -129,7 +129,7 @@ func TestTheWebhookServerIsNotReadyWithoutItsPort(t *testing.T) {
 	}
 }
 
-func TestANegativePortTurnsTheWebhookServerOff(t *testing.T) {
+func TestANegativePortCyclesTheWebhookServerOff(t *testing.T) {
 	server := newWebhookServer("127.0.0.1", -1, nil)
 	if err := server.Start(t.Context()); err != nil {
 		t.Errorf("ended with %v", err)

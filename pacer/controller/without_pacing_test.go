@@ -78,8 +78,8 @@ func TestAnInstallationWithoutPacingReadsNoJob(t *testing.T) {
 			pod := shop.Pod(i, failedPull("ErrImagePull", "no match for platform in manifest: not found"))
 			pod.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(shop.Job(1), batchv1.SchemeGroupVersion.WithKind("Job"))}
 			pod.Spec.NodeName = node.Name
-			b.turn.feed.put(b.cached(node), false)
-			b.turn.feed.put(b.cached(pod), false)
+			b.cycle.feed.put(b.cached(node), false)
+			b.cycle.feed.put(b.cached(pod), false)
 		}
 		for range 4 {
 			if err := b.take(10 * time.Second); err != nil {

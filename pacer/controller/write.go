@@ -47,21 +47,21 @@ func (e *placementRefusedError) Unwrap() error { return e.err }
 
 // releasePod takes our hold off a pod, and sends it to its node if the release names one. After errors other than errGone
 // the pod is still held, as far as we know.
-func (w *writer) releasePod(ctx context.Context, pod *corev1.Pod, letting gate.Letting) error {
-	if !letting.Only {
-		return w.ungate(ctx, pod, letting, false)
+func (w *writer) releasePod(ctx context.Context, pod *corev1.Pod, options gate.ReleaseOptions) error {
+	if !options.Nominate {
+		return w.ungate(ctx, pod, options, false)
 	}
-	nominated, err := w.nominate(ctx, pod, letting.Node)
+	nominated, err := w.nominate(ctx, pod, options.Node)
 	switch {
 	case errors.Is(err, errGone):
 		return err
 	case isRefusal(err):
 		return &placementRefusedError{nomination: true, err: err}
 	case err != nil: // a timeout is not worth a hold: the pod still prefers its node
-		log.FromContext(ctx).Error(err, "pod not nominated", "pod", client.ObjectKeyFromObject(pod), "node", letting.Node)
-		return w.ungate(ctx, pod, letting, false)
+		log.FromContext(ctx).Error(err, "pod not nominated", "pod", client.ObjectKeyFromObject(pod), "node", options.Node)
+		return w.ungate(ctx, pod, options, false)
 	}
-	err = w.ungate(ctx, nominated, letting, true)
+	err = w.ungate(ctx, nominated, options, true)
 	if err != nil && !errors.Is(err, errGone) {
 		// The scheduler and autoscalers would reserve capacity on that node for as long as the pod is held.
 		if _, err := w.nominate(ctx, nominated, ""); err != nil && !errors.Is(err, errGone) {
@@ -73,16 +73,16 @@ func (w *writer) releasePod(ctx context.Context, pod *corev1.Pod, letting gate.L
 
 // ungate takes our gate off a pod and adds its preferred nodes. If a policy denies the node affinity, the pod starts without
 // it, unless its price depends on it.
-func (w *writer) ungate(ctx context.Context, pod *corev1.Pod, letting gate.Letting, nominated bool) error {
-	err := w.tryUngate(ctx, w.client, pod, letting)
-	saysWhere := len(letting.Hostnames) > 0
+func (w *writer) ungate(ctx context.Context, pod *corev1.Pod, options gate.ReleaseOptions, nominated bool) error {
+	err := w.tryUngate(ctx, w.client, pod, options)
+	saysWhere := len(options.Hostnames) > 0
 	if !isRefusal(err) || errors.Is(err, errForeignGate) || !saysWhere {
 		return err
 	}
-	plain := gate.Letting{Mark: letting.Mark}
+	plain := gate.ReleaseOptions{Mark: options.Mark}
 	plain.Mark.Nominated = nominated
 	logger := log.FromContext(ctx).WithValues("pod", client.ObjectKeyFromObject(pod).String())
-	if letting.Node != "" && !nominated {
+	if options.Node != "" && !nominated {
 		// A dry run tells whether only the node affinity is refused, or every write.
 		if plainErr := w.tryUngate(ctx, client.NewDryRunClient(w.client), pod, plain); plainErr != nil {
 			logger.V(1).Info("dry run of the release without node affinity failed too", "cause", plainErr.Error())
@@ -98,11 +98,11 @@ func (w *writer) ungate(ctx context.Context, pod *corev1.Pod, letting gate.Letti
 	return nil
 }
 
-func (w *writer) tryUngate(ctx context.Context, c client.Client, pod *corev1.Pod, letting gate.Letting) error {
+func (w *writer) tryUngate(ctx context.Context, c client.Client, pod *corev1.Pod, options gate.ReleaseOptions) error {
 	return retryOnConflict(ctx, w.live, fmt.Sprintf("releasing pod %s/%s", pod.Namespace, pod.Name), pod, func(current *corev1.Pod, reread bool) error {
 		next := current.DeepCopy()
 		switch {
-		case !gate.Release(next, letting):
+		case !gate.Release(next, options):
 			return errGone
 		case reread && gate.ForeignGate(current):
 			return errForeignGate
@@ -176,7 +176,7 @@ func missedNode(node *corev1.Node) bool {
 
 func (w *writer) releaseNode(ctx context.Context, node *corev1.Node, mark v1alpha1.ReleaseMark) error {
 	return edit(ctx, w, "writing node "+node.Name, node, func(next *corev1.Node, _ bool) error {
-		gate.LetNode(next, mark)
+		gate.ReleaseNode(next, mark)
 		return nil
 	})
 }

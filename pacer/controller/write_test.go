@@ -46,7 +46,7 @@ func TestAReleaseWhoseAnswerIsLostCountsIfItWasStored(t *testing.T) {
 					return c.Get(ctx, key, obj, opts...)
 				},
 			}).Build()
-			err := (&writer{client: c, live: c}).releasePod(t.Context(), pod, gate.Letting{})
+			err := (&writer{client: c, live: c}).releasePod(t.Context(), pod, gate.ReleaseOptions{})
 			if (err == nil) != tc.released || time.Since(began) > outcomeWithin {
 				t.Errorf("%s: %v after %s", name, err, time.Since(began))
 			}

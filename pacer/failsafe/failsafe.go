@@ -4,7 +4,7 @@
 // rejects that, the failsafe deletes the held pod so that its owner replaces it, or asks a person to end the hold.
 //
 // It knows no budget, reads no registry and shares no decision code, so that it still works when those are broken.
-// While the controller completes turns, the failsafe leaves decisions to it.
+// While the controller completes cycles, the failsafe leaves decisions to it.
 package failsafe
 
 import (
@@ -72,7 +72,7 @@ type Failsafe struct {
 	// onlyPods says that it may not read the other kinds that Pace can hold.
 	onlyPods bool
 
-	lease client.ObjectKey  // the Lease that the controller renews after each turn
+	lease client.ObjectKey  // the Lease that the controller renews after each cycle
 	watch heartbeat.Watch   // tells the age of that Lease
 	beat  *heartbeat.Writer // renews the failsafe's own Lease
 
@@ -108,14 +108,14 @@ func (f *Failsafe) look(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	lastTurn, gone := f.watch.Gone(now)
+	lastCycle, gone := f.watch.Gone(now)
 	f.metrics.looked(now, gone, len(all))
 	f.suspended = refusal.Parse(f.watch.Refusals()).Suspended
 	f.noteTroubled(now, all)
 	f.freeTroubled(ctx, now, all)
 	held := f.withoutResting(now, all)
 	if gone {
-		f.freeAll(ctx, now, lastTurn, held)
+		f.freeAll(ctx, now, lastCycle, held)
 	} else {
 		f.goneSince, f.next = time.Time{}, time.Time{}
 		f.freeExpired(ctx, now, held)
@@ -126,12 +126,12 @@ func (f *Failsafe) look(ctx context.Context) error {
 
 // freeAll frees everything at an even pace. It keeps no count, but divides what is held now by the time that is left.
 // So it ends in time after a restart too, and if more objects come.
-func (f *Failsafe) freeAll(ctx context.Context, now, lastTurn time.Time, held []client.Object) {
+func (f *Failsafe) freeAll(ctx context.Context, now, lastCycle time.Time, held []client.Object) {
 	if f.goneSince.IsZero() {
 		f.goneSince = now
-		log.FromContext(ctx).Info("the controller is down, releasing all holds", "since", lastTurn, "objects", len(held))
+		log.FromContext(ctx).Info("the controller is down, releasing all holds", "since", lastCycle, "objects", len(held))
 	}
-	end := lastTurn.Add(v1alpha1.FailsafeWithin)
+	end := lastCycle.Add(v1alpha1.FailsafeWithin)
 	if earliest := f.goneSince.Add(leastSpread); end.Before(earliest) {
 		end = earliest
 	}
@@ -170,14 +170,14 @@ func (f *Failsafe) countDue(now, end time.Time, n int) int {
 }
 
 // FreeDue ends one hold whose time is over, and returns the object, or nil. Replicas of the controller call it while
-// no turns complete.
+// no cycles complete.
 func (f *Failsafe) FreeDue(ctx context.Context) (client.Object, error) {
 	now := f.clock.Now()
 	held, err := f.held(ctx, now, client.HasLabels{v1alpha1.LabelHeld}) // a replica's cache has all pods, not only held ones
 	return f.freeExpired(ctx, now, held), err
 }
 
-// freeExpired ends one hold whose time is over, and returns the object, or nil. While the controller completes turns
+// freeExpired ends one hold whose time is over, and returns the object, or nil. While the controller completes cycles
 // it ends holds itself, as fast as the limit refills. The failsafe then frees only what the controller cannot: it has
 // another service account, which may be allowed to.
 func (f *Failsafe) freeExpired(ctx context.Context, now time.Time, held []client.Object) client.Object {

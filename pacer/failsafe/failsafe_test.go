@@ -44,7 +44,7 @@ type bench struct {
 	f      *Failsafe
 	client client.WithWatch
 	clock  *clocktesting.FakeClock
-	turns  heartbeat.Writer
+	cycles heartbeat.Writer
 	// away makes the API server fail.
 	away bool
 	// refuse returns which objects may not be patched.
@@ -76,23 +76,23 @@ func makeBench(t *testing.T, objects ...client.Object) *bench {
 			return c.Patch(ctx, o, p, opts...)
 		},
 	}).Build()
-	turns := client.ObjectKey{Namespace: v1alpha1.Namespace, Name: v1alpha1.Heartbeat}
+	cycles := client.ObjectKey{Namespace: v1alpha1.Namespace, Name: v1alpha1.Heartbeat}
 	b.client = c
-	b.turns = heartbeat.Writer{Client: c, Live: c, Lease: turns, Identity: "controller"}
-	b.f = &Failsafe{client: c, live: c, events: events.NewFakeRecorder(1000), clock: b.clock, lease: turns, metrics: NewMetrics(prometheus.NewRegistry()),
+	b.cycles = heartbeat.Writer{Client: c, Live: c, Lease: cycles, Identity: "controller"}
+	b.f = &Failsafe{client: c, live: c, events: events.NewFakeRecorder(1000), clock: b.clock, lease: cycles, metrics: NewMetrics(prometheus.NewRegistry()),
 		beat: &heartbeat.Writer{Client: c, Live: c, Identity: "failsafe",
 			Lease: client.ObjectKey{Namespace: v1alpha1.Namespace, Name: v1alpha1.FailsafeHeartbeat}}}
 	return b
 }
 
-// pass lets time pass, with a look each second. If beats is set the controller completes turns. pass returns how many
+// pass lets time pass, with a look each second. If beats is set the controller completes cycles. pass returns how many
 // objects were free after each second.
 func (b *bench) pass(d time.Duration, beats bool) (free []int) {
 	b.t.Helper()
 	for range int(d / time.Second) {
 		b.clock.Step(time.Second)
 		if beats {
-			if err := b.turns.Beat(b.t.Context(), b.clock.Now()); err != nil {
+			if err := b.cycles.Beat(b.t.Context(), b.clock.Now()); err != nil {
 				b.t.Fatal(err)
 			}
 		}
@@ -172,7 +172,7 @@ func TestNothingGoesWhileTheControllerMayComeBack(t *testing.T) {
 	}
 }
 
-func TestEverythingGoesEvenlyWithinFiveMinutesOfTheLastTurn(t *testing.T) {
+func TestEverythingGoesEvenlyWithinFiveMinutesOfTheLastCycle(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes long; make test runs it")
 	}

@@ -23,7 +23,7 @@ func heldNode(name string, until time.Duration) *corev1.Node {
 	return n
 }
 
-// passUntil lets time pass, from a second after start. If beats is set the controller completes turns at the end.
+// passUntil lets time pass, from a second after start. If beats is set the controller completes cycles at the end.
 func (b *bench) passUntil(after time.Duration, beats bool) {
 	b.t.Helper()
 	if !beats {

@@ -50,7 +50,7 @@ func (b *bench) suspend(namespaces ...string) {
 	for _, namespace := range namespaces {
 		report.Suspended[namespace] = refusal.Suspension{Since: b.clock.Now(), LastRefusal: b.clock.Now()}
 	}
-	b.turns.Refusals = report.String()
+	b.cycles.Refusals = report.String()
 }
 
 func (b *bench) podNames() (names []string) {
@@ -157,7 +157,7 @@ func TestASuspensionThatEndsInTimeEndsNoHold(t *testing.T) {
 
 func TestWithoutTheControllerAPodIsReplacedWithinAMinuteOfItsRejection(t *testing.T) {
 	t.Parallel()
-	// The controller's last turn is at 10 s. It counts as gone 2 min later.
+	// The controller's last cycle is at 10 s. It counts as gone 2 min later.
 	for name, tc := range map[string]struct{ hold, firstTry time.Duration }{
 		"its hold expires":       {hold: time.Minute, firstTry: time.Minute},
 		"the controller is gone": {hold: aDay, firstTry: 130 * time.Second},

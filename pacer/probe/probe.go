@@ -118,7 +118,7 @@ const (
 	askKey    = "ask"
 	answerKey = "answer"
 
-	maxAsk    = 256 << 10 // has room for a bundle of certificate authorities
+	maxAsk    = 256 << 10 // has capacity for a bundle of certificate authorities
 	maxAnswer = 4 << 10
 )
 

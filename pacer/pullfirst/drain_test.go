@@ -50,7 +50,7 @@ func TestTheHoldOfAnEvictionEndsAtItsDeadlineWhateverThePullDoes(t *testing.T) {
 
 func TestTheNodeOfAReplacement(t *testing.T) {
 	t.Parallel()
-	cold, sibling := Target{Room: 5}, Target{Has: true, Siblings: 1, Room: 5}
+	cold, sibling := Target{Capacity: 5}, Target{Has: true, Siblings: 1, Capacity: 5}
 	for name, tc := range map[string]struct {
 		move    Move
 		targets []Target
@@ -63,12 +63,12 @@ func TestTheNodeOfAReplacement(t *testing.T) {
 		"but not by gathering the workload":     {Move{Risk: QuotaShort, Siblings: 1}, []Target{sibling, cold}, 1},
 		"nor against a spread constraint":       {Move{Risk: QuotaShort, Drain: true, Siblings: 2, Spreads: true}, []Target{sibling, cold}, 1},
 		"with nothing short, the pods spread":   {Move{Risk: Always, Drain: true, Siblings: 2}, []Target{sibling, cold}, 1},
-		"a rollout stays on its node":           {Move{Risk: Always, Siblings: 1}, []Target{cold, {Own: true, Siblings: 1, Room: 1}}, 1},
-		"unless it asks for another spread":     {Move{Risk: Always, Siblings: 1, Relocates: true}, []Target{{Own: true, Siblings: 1, Room: 1}, cold}, 1},
-		"or prefers other nodes":                {Move{Risk: Always, Relocates: true}, []Target{{Own: true, Room: 9}, {Preference: 1, Room: 1}}, 1},
-		"a cached image is used":                {Move{Risk: Always}, []Target{{Newer: true, Room: 9}, {Has: true, Room: 1}}, 1},
-		"a new node before one that goes next":  {Move{Risk: QuotaShort}, []Target{{Room: 9}, {Newer: true, Room: 1}}, 1},
-		"the emptiest of nodes that are alike":  {Move{Risk: QuotaShort}, []Target{{Room: 1}, cold, cold}, 1},
+		"a rollout stays on its node":           {Move{Risk: Always, Siblings: 1}, []Target{cold, {Own: true, Siblings: 1, Capacity: 1}}, 1},
+		"unless it asks for another spread":     {Move{Risk: Always, Siblings: 1, Relocates: true}, []Target{{Own: true, Siblings: 1, Capacity: 1}, cold}, 1},
+		"or prefers other nodes":                {Move{Risk: Always, Relocates: true}, []Target{{Own: true, Capacity: 9}, {Preference: 1, Capacity: 1}}, 1},
+		"a cached image is used":                {Move{Risk: Always}, []Target{{Newer: true, Capacity: 9}, {Has: true, Capacity: 1}}, 1},
+		"a new node before one that goes next":  {Move{Risk: QuotaShort}, []Target{{Capacity: 9}, {Newer: true, Capacity: 1}}, 1},
+		"the emptiest of nodes that are alike":  {Move{Risk: QuotaShort}, []Target{{Capacity: 1}, cold, cold}, 1},
 		"the only node gathers all pods anyway": {Move{Risk: QuotaShort, Siblings: 1}, []Target{sibling}, 0},
 	} {
 		if got := tc.move.Choose(tc.targets); got != tc.want {

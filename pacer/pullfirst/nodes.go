@@ -23,8 +23,8 @@ type Target struct {
 	Siblings int
 	// Newer says that it [Succeeds] the drained node.
 	Newer bool
-	// Room is how many such pods it takes.
-	Room int
+	// Capacity is how many such pods it takes.
+	Capacity int
 }
 
 // Succeeds reports whether a node is of a later generation than the drained one, by when each was created. An upgrade drains the
@@ -93,7 +93,7 @@ func (m Move) Choose(targets []Target) int {
 			core.TrueFirst(t.Has, b.Has),
 			core.TrueFirst(t.Own, b.Own),
 			core.TrueFirst(t.Newer, b.Newer),
-			cmp.Compare(b.Room, t.Room),
+			cmp.Compare(b.Capacity, t.Capacity),
 		)
 		if order < 0 {
 			best = i

@@ -31,7 +31,7 @@ type Sibling struct {
 	Late bool
 }
 
-// turnAt returns until when a hold must wait for the siblings at the longest.
+// cycleAt returns until when a hold must wait for the siblings at the longest.
 func (r Rollout) turnAt(h Hold) (until time.Time) {
 	if h.Facts.EndedAs != "" || h.Terms.NetworkAgent {
 		return until

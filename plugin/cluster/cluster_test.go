@@ -148,7 +148,7 @@ func TestUndo(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := Undo(t.Context(), c, current); err != nil {
+	if err := Undo(t.Context(), c, Describe(current)); err != nil {
 		t.Fatal(err)
 	}
 	got, err := DeploymentOf(t.Context(), c, "shop", "api")
@@ -162,7 +162,7 @@ func TestUndo(t *testing.T) {
 		t.Error("the hash of a ReplicaSet is in the template")
 	}
 	alone := fake.NewClientBuilder().WithScheme(scheme).WithObjects(d.DeepCopy()).Build()
-	if err := Undo(t.Context(), alone, d); !errors.Is(err, errNoPrevious) {
+	if err := Undo(t.Context(), alone, Describe(d)); !errors.Is(err, errNoPrevious) {
 		t.Errorf("got %v, want errNoPrevious", err)
 	}
 }

@@ -52,7 +52,7 @@ func EndDeletionHold(pod *corev1.Pod, reason string) {
 		return
 	}
 	mark.Reason = reason
-	gate.LetDelete(pod, mark)
+	gate.AllowDeletion(pod, mark)
 }
 
 // RollbackTo returns the command that returns a workload to the template of its kept pod. revision is that of the pod's

@@ -25,7 +25,7 @@ func kept(class string) func(*corev1.Pod) {
 
 func released(reason core.Reason) func(*corev1.Pod) {
 	mark := v1alpha1.DeletionMark{Revision: v1alpha1.DrainRevision, Since: began, Node: "new-2", Reason: string(reason)}
-	return func(p *corev1.Pod) { gate.LetDelete(p, mark) }
+	return func(p *corev1.Pod) { gate.AllowDeletion(p, mark) }
 }
 
 // Node old-1 has been requested, and old-2 is next.

@@ -91,7 +91,9 @@ func (r *placer) place(pod *corev1.Pod, preferred []string) (best *estimate.Plac
 	if len(places) == 0 {
 		return nil, nil
 	}
-	targets := lists.Map(places, func(p estimate.Place) pullfirst.Target { return pullfirst.Target{Preference: rank(p), Room: p.Takes} })
+	targets := lists.Map(places, func(p estimate.Place) pullfirst.Target {
+		return pullfirst.Target{Preference: rank(p), Capacity: p.Takes}
+	})
 	first := places[pullfirst.Move{Risk: pullfirst.Requested}.Choose(targets)]
 	moved.Spec.NodeName = first.Node
 	r.fleet.Pod(moved)

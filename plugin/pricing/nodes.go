@@ -87,7 +87,7 @@ func Nodes(ctx context.Context, s *cli.Session, c *cluster.Cluster, name string,
 	if cost.Unknown = append(pool.Unknown, unknown...); err != nil {
 		return cost, err
 	}
-	if in.Turning = controller.Alive(s.Env.Now()); in.Turning {
+	if in.ControllerRuns = controller.Alive(s.Env.Now()); in.ControllerRuns {
 		cost.Source = byBoth
 	}
 	if flags.Upgrade {
@@ -138,7 +138,7 @@ func Nodes(ctx context.Context, s *cli.Session, c *cluster.Cluster, name string,
 // and are first in line for the quota.
 func holdWithGuard(cost *view.NodeCost, in estimate.ToQuoteNodes) {
 	for _, scaleUp := range holds.ScaleUpsOf(in.Budgets) {
-		if in.Turning && scaleUp.Name == cost.NodePool && scaleUp.Waiting > scaleUp.Marked {
+		if in.ControllerRuns && scaleUp.Name == cost.NodePool && scaleUp.Waiting > scaleUp.Marked {
 			cost.Verdict, cost.Reason = v1alpha1.QuoteHold, string(core.WaitingForBudget)
 			cost.Binds, cost.Now = scaleUp.Account, new(int32(0))
 			cost.ScaleUp = &scaleUp
@@ -155,7 +155,7 @@ func assumeBudgets(s *cli.Session, in *estimate.ToQuoteNodes) (notes []string) {
 	}
 	in.Budgets, notes = proposedBudgets(s, census, ruleset.Known{})
 	in.Rules, _ = ruleset.NewRules(in.Budgets, nil)
-	in.Turning = false // the controller knows no quota of these
+	in.ControllerRuns = false // the controller knows no quota of these
 	return notes
 }
 
@@ -188,7 +188,7 @@ const shownSteps = 12
 // upgradeSteps returns when the limits pay for the first nodes of an upgrade, for some more, and for all. There are none
 // while nobody knows what is free.
 func upgradeSteps(in estimate.ToQuoteNodes) (steps []view.UpgradeStep) {
-	if !in.Turning {
+	if !in.ControllerRuns {
 		return nil
 	}
 	size := max(1, (min(in.Count, len(in.Present))+shownSteps-1)/shownSteps)

@@ -221,14 +221,14 @@ func AskController(ctx context.Context, s *cli.Session, c client.Client, newObje
 // quoteLocally computes a price from what the user may list. It needs nodes; with the namespace and pods it is more
 // exact. Without any PullBudget nothing waits, and it uses those that `install` would propose.
 func quoteLocally(ctx context.Context, s *cli.Session, c client.Reader, w *cluster.Workload, controllerWorks bool) (quote v1alpha1.PodQuote, source string, err error) {
-	in := estimate.ToQuote{Class: core.ClassRollout, Now: s.Env.Now(), Turning: controllerWorks}
+	in := estimate.ToQuote{Class: core.ClassRollout, Now: s.Env.Now(), ControllerRuns: controllerWorks}
 	in.Template, in.Replicas, in.EachNode = withServiceAccountSecrets(ctx, c, w), int(w.Replicas), w.Kind.RunsOnEachNode()
 	var unknown []string
 	if in.Budgets, in.Rules, unknown, err = rulesOf(cluster.Budgets(ctx, c)); err != nil {
 		return quote, "", err
 	}
 	if len(in.Budgets) == 0 {
-		in.Turning = false // there are no free units that the controller could know
+		in.ControllerRuns = false // there are no free units that the controller could know
 		var census setup.Census
 		census.Add(&corev1.Pod{Spec: in.Template.Spec})
 		// Pulls with a pull secret are priced as if Pace had a copy of it. Otherwise they would have no price.
@@ -257,7 +257,7 @@ func quoteLocally(ctx context.Context, s *cli.Session, c client.Reader, w *clust
 	quote = estimate.Quote(in)
 	quote.Unknown = append(quote.Unknown, unknown...)
 	source = byClient
-	if in.Turning {
+	if in.ControllerRuns {
 		source = byBoth
 	} else if controllerWorks {
 		quote.Verdict = v1alpha1.QuoteAllow

@@ -9,6 +9,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/plugin/cluster"
 )
 
 func TestAdditionalPodsOfARollout(t *testing.T) {
@@ -43,7 +44,7 @@ func TestAdditionalPodsOfARollout(t *testing.T) {
 			if tc.fresh {
 				d.UID = ""
 			}
-			if got := extraPods(t.Context(), fake.NewClientBuilder().Build(), d, string(tc.deleteFirst)); got != tc.want {
+			if got := extraPods(t.Context(), fake.NewClientBuilder().Build(), cluster.Describe(d), string(tc.deleteFirst)); got != tc.want {
 				t.Errorf("%d more pods, want %d", got, tc.want)
 			}
 		})

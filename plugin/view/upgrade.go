@@ -92,7 +92,7 @@ type OldNode struct {
 	Name  string `json:"name"`
 	State string `json:"state"`
 	Why   string `json:"why,omitempty"` // what it waits for
-	// NoRoom says that its pods find no room on new nodes.
+	// NoCapacity says that its pods find no room on new nodes.
 	NoRoom bool `json:"noRoom,omitempty"`
 }
 

@@ -128,7 +128,7 @@ func addPools(w *World) {
 	for i := range w.spec.NodePools {
 		s := &w.spec.NodePools[i]
 		p := &pool{
-			id: PoolID(i), spec: s, plane: w.planes[max(slices.Index(w.spec.Clusters, s.Cluster), 0)], egress: w.names.egress[s.Egress], room: int32(s.PodsPerNode),
+			id: PoolID(i), spec: s, plane: w.planes[max(slices.Index(w.spec.Clusters, s.Cluster), 0)], egress: w.names.egress[s.Egress], capacity: int32(s.PodsPerNode),
 			pulls: int32(s.Kubelet.MaxParallelImagePulls), qps: newPace(float64(s.Kubelet.RegistryPullQPS), s.Kubelet.RegistryBurst),
 			sends: uint8(min(max(s.Runtime.AttemptsOn429, 1), 255)), sandbox: delay(s.Runtime.Sandbox), start: delay(s.Runtime.Start),
 			warm: all(w.names.image, s.Warm), daemonSets: all(w.names.image, s.DaemonSets),
@@ -254,7 +254,7 @@ func (l *workload) settleIn(w *World) {
 			return // World.start creates the rest
 		}
 		l.add(w, n, 1)
-		n.makeRoom(-1)
+		n.addFree(-1)
 		newPod(w, l.current, noWait).runsAlready(w, n)
 	}
 }
@@ -277,7 +277,7 @@ func (id PodID) runsAlready(w *World, n *node) {
 	}
 }
 
-// start creates the pods that are pending at zero: on cold pools, of cold workloads, and those that found no room.
+// start creates the pods that are pending at zero: on cold pools, of cold workloads, and those that found no capacity.
 func (w *World) start() {
 	for _, n := range w.nodes {
 		if n.pool.spec.Cold {

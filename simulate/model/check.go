@@ -52,7 +52,7 @@ func (c *checker) look(w *World) {
 	counted := sums{free: make([]int32, len(w.pools)), closed: make([]int32, len(w.pools))}
 	for _, n := range w.nodes {
 		counted.pulls += int64(len(n.pulls))
-		counted.free[n.pool.id] += n.room
+		counted.free[n.pool.id] += n.free
 		if n.held {
 			counted.closed[n.pool.id]++
 		}
@@ -123,9 +123,9 @@ func (c *checker) node(w *World, n *node) {
 			c.fail(w, "pod %d in phase %d waits for nothing", id, p.phase)
 		}
 	}
-	closed := n.gone || n.cordoned || n.held && taken+n.room == 0
-	if wrongRoom := !closed && taken+n.room != n.pool.room; wrongRoom || n.room < 0 {
-		c.fail(w, "node %d has %d pods and room for %d, of %d", n.id, taken, n.room, n.pool.room)
+	closed := n.gone || n.cordoned || n.held && taken+n.free == 0
+	if wrongCapacity := !closed && taken+n.free != n.pool.capacity; wrongCapacity || n.free < 0 {
+		c.fail(w, "node %d has %d pods and room for %d, of %d", n.id, taken, n.free, n.pool.capacity)
 	}
 	for _, p := range n.pulls {
 		loading += p.loading

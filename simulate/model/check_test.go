@@ -15,7 +15,7 @@ func TestTheCheckerFindsWhatCannotBe(t *testing.T) {
 		disturb func(w *World)
 		want    string
 	}{
-		"room that nobody takes":   {func(w *World) { w.nodes[3].room-- }, "room for"},
+		"room that nobody takes":   {func(w *World) { w.nodes[3].free-- }, "room for"},
 		"a pod that nobody counts": {func(w *World) { w.notReady-- }, "is counted"},
 		"a pod lost by its set":    {func(w *World) { w.sets[0].pending.count-- }, "is counted"},
 		"a pod on no node":         {func(w *World) { w.pods[5].node = None }, "of node -1"},

@@ -177,13 +177,13 @@ func (w *parts) Kept(id PodID) (marked, released bool) {
 	return mark != nil, mark != nil && mark.released
 }
 
-// LetDelete ends the hold of a kept pod, as one write, and returns when that is done.
-func (w *World) LetDelete(id PodID) time.Duration {
+// AllowDeletion ends the hold of a kept pod, as one write, and returns when that is done.
+func (w *World) AllowDeletion(id PodID) time.Duration {
 	return w.writeFor(id, func(*keptPod) { id.letDelete(w) })
 }
 
 // PullFirstOn creates a pod that only pulls the images of a kept pod's replacement to a node, as one write, and returns when
-// that is done. It takes no room, and is deleted when the hold ends.
+// that is done. It takes no capacity, and is deleted when the hold ends.
 func (w *World) PullFirstOn(id PodID, node NodeID) time.Duration {
 	return w.writeFor(id, func(mark *keptPod) {
 		n, next := w.nodes[node], w.sets[w.pods[id].set]
@@ -232,7 +232,7 @@ func (w *World) Blocks(id PodID, on NodeID, promised int) bool {
 	if rules != nil && (rules.oncePerNode && n == own || rules.oncePerZone && n.group.zone == own.group.zone) {
 		return true
 	}
-	return n == own && int(n.room) <= promised
+	return n == own && int(n.free) <= promised
 }
 
 // writeFor queues a write that applies only if a pod still has the mark that it has now.

@@ -12,7 +12,7 @@
 // The rules follow the sources that docs/reference/world.md names, and each has a test in this package. These are assumed:
 //
 //   - All pod creation but that of DaemonSets shares the rate limit of one API client.
-//   - Unschedulable pods are retried once there is room, without the scheduler's back-off.
+//   - Unschedulable pods are retried once there is capacity, without the scheduler's back-off.
 //   - A pool with cluster-autoscaler and several zones behaves like balanced node groups, one in each zone.
 //   - The number of a node determines which of several mirrors it uses.
 //   - CRI-O gets the manifests and the config even of a cached image. This is not checked against a real run.

@@ -31,7 +31,7 @@ type drain struct {
 // drain cordons a node. Its evictions begin when the other nodes of the same moment are cordoned too.
 func (n *node) drain(w *World, done func()) {
 	n.cordoned = true
-	n.makeRoom(-n.room)
+	n.addFree(-n.free)
 	w.observe(Event{Kind: NodeCordoned, Node: n.id, Pod: None})
 	d := &drain{node: n, done: done, refusedAt: map[PodID]kernel.Time{}}
 	w.queueAction(w.now, func() { d.evictAll(w) })
@@ -40,11 +40,11 @@ func (n *node) drain(w *World, done func()) {
 func (d *drain) evictAll(w *World) {
 	n := d.node
 	for _, id := range slices.Backward(slices.Clone(n.pods)) { // in the same order as when a node is lost
-		if p := &w.pods[id]; p.takesRoom() && p.phase != PodDeleted && d.mayEvict(w, id) {
+		if p := &w.pods[id]; p.takesCapacity() && p.phase != PodDeleted && d.mayEvict(w, id) {
 			id.deletePod(w)
 		}
 	}
-	if slices.ContainsFunc(n.pods, func(id PodID) bool { return w.pods[id].takesRoom() }) {
+	if slices.ContainsFunc(n.pods, func(id PodID) bool { return w.pods[id].takesCapacity() }) {
 		w.queueAction(w.after(evictAgainAfter), func() { d.evictAll(w) })
 		return
 	}

@@ -130,7 +130,7 @@ func (id PodID) lookFrom(w *World, earliest kernel.Time) {
 	p.timer = w.queue.Push(p.lookAt(w, earliest), duePod, int(id))
 }
 
-// lookAt returns the first look of the kubelet at a pod in back-off, at or after a time.
+// lookUpImage returns the first look of the kubelet at a pod in back-off, at or after a time.
 func (p *pod) lookAt(w *World, earliest kernel.Time) kernel.Time {
 	phase := p.tickPhase(w)
 	lookAt := p.syncedAt(w)

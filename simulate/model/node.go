@@ -9,13 +9,13 @@ import (
 )
 
 type pool struct {
-	id     PoolID
-	spec   *scenario.NodePool
-	plane  *plane
-	egress *egress
-	groups []*group // one for each of its zones
-	room   int32
-	warm   []*image
+	id       PoolID
+	spec     *scenario.NodePool
+	plane    *plane
+	egress   *egress
+	groups   []*group // one for each of its zones
+	capacity int32
+	warm     []*image
 
 	pulls      int32 // at the same time; 0: no limit
 	qps        pace
@@ -45,7 +45,7 @@ type node struct {
 	idle    bool
 	held    bool // the pacer keeps pods away
 	doomed  bool // a replacement that is under way will take it
-	// cordoned says that it is being drained, and so has no room.
+	// cordoned says that it is being drained, and so has no capacity.
 	cordoned bool
 	// These are set while the queue or the slots are being served, because serving them can lead back here.
 	servingQueue, fillingSlots bool
@@ -62,7 +62,7 @@ type node struct {
 
 	group *group
 	place int32   // index in its group
-	room  int32   // how many more pods of workloads it takes
+	free  int32   // how many more pods of workloads it takes
 	pods  []PodID // the oldest first
 	// joined is negative for nodes from before the start. An idle node came later, and has had no Ready pod of a workload yet.
 	joined   kernel.Time
@@ -95,7 +95,7 @@ func (p *pool) addNode(w *World, g *group) *node {
 		n.cache = make(cache, len(w.purgeMask))
 	}
 	w.nodes, g.nodes = append(w.nodes, n), append(g.nodes, n)
-	n.makeRoom(p.room)
+	n.addFree(p.capacity)
 	p.made++
 	p.size++
 	n.preload(w, p.warm)
@@ -116,20 +116,20 @@ func (n *node) preload(w *World, images []*image) {
 	}
 }
 
-// makeRoom gives a node room for more pods, or less with a negative number.
-func (n *node) makeRoom(pods int32) {
-	g, capacity := n.group, n.pool.room
-	if n.room > 0 {
-		g.open[capacity-n.room].remove(n.place)
+// addFree lets a node take more pods, or fewer with a negative number.
+func (n *node) addFree(pods int32) {
+	g, capacity := n.group, n.pool.capacity
+	if n.free > 0 {
+		g.open[capacity-n.free].remove(n.place)
 		g.count--
 	}
-	n.room += pods
+	n.free += pods
 	n.pool.free += pods
-	if n.room > 0 {
-		for int(capacity-n.room) >= len(g.open) {
+	if n.free > 0 {
+		for int(capacity-n.free) >= len(g.open) {
 			g.open = append(g.open, nodeSet{})
 		}
-		g.open[capacity-n.room].add(n.place)
+		g.open[capacity-n.free].add(n.place)
 		g.count++
 	}
 }
@@ -149,7 +149,7 @@ func (p *pool) joinIn(w *World, zone *group, replaces *successor) {
 	if gate, gates := w.pacer.(NodeGate); gates && !w.controllerAway && gate.GateNode(n.id) {
 		n.held = true
 		p.held++
-		n.makeRoom(-n.room)
+		n.addFree(-n.free)
 	}
 	w.observe(Event{Kind: NodeAdded, Node: n.id})
 	if !n.held {
@@ -164,22 +164,22 @@ func (n *node) unhold(w *World) {
 	n.held, n.letGo = false, w.now
 	w.out.LongestHold = max(w.out.LongestHold, w.now.Sub(n.joined))
 	n.pool.held--
-	n.makeRoom(n.pool.room)
+	n.addFree(n.pool.capacity)
 	w.record(recLetGo, int32(n.id), 0)
 	n.takesPods(w)
 }
 
-// takesPods starts the pods of DaemonSets on a node and offers its room to the scheduler.
+// takesPods starts the pods of DaemonSets on a node and offers its capacity to the scheduler.
 func (n *node) takesPods(w *World) {
 	n.startDaemonSets(w)
 	if c := n.pool.plane; len(c.crowdedOut) > 0 && w.now < c.retryAt {
 		w.queueAction(c.retryAt, func() {
 			c.retryAt = w.after(podBackOff)
-			n.offerRoom(w)
+			n.offerCapacity(w)
 		})
 	} else {
 		c.retryAt = w.after(podBackOff)
-		n.offerRoom(w)
+		n.offerCapacity(w)
 	}
 	n.succeed(w)
 }
@@ -188,12 +188,12 @@ func (n *node) takesPods(w *World) {
 // over all of them.
 const podBackOff = time.Second
 
-// offerRoom tells the scheduler that a node has room again.
-func (n *node) offerRoom(w *World) {
+// offerCapacity tells the scheduler that a node has capacity again.
+func (n *node) offerCapacity(w *World) {
 	for _, l := range w.workloads {
 		l.full = l.full && !l.allows(n.pool)
 	}
-	n.pool.plane.roomGained = true
+	n.pool.plane.capacityGained = true
 }
 
 // startDaemonSets starts the pods of DaemonSets on a node.
@@ -227,7 +227,7 @@ func (n *node) firstDaemon(w *World) string {
 	return ""
 }
 
-// bring creates a pod that only pulls an image. It belongs to no workload and takes no room.
+// bring creates a pod that only pulls an image. It belongs to no workload and takes no capacity.
 func (n *node) bring(w *World, im *image, flags podFlags) {
 	if n.gone {
 		return
@@ -243,7 +243,7 @@ func (n *node) leave(w *World) {
 		n.pool.held--
 		w.withdraw(n.firstDaemon(w), batch{n.wanted, n.missing})
 	}
-	n.makeRoom(-n.room)
+	n.addFree(-n.free)
 	n.pool.size--
 	w.series.unreadyNodes -= int64(min(n.missing, 1))
 	n.stopIdle(w)

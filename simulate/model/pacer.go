@@ -52,7 +52,7 @@ const (
 	NodeComing
 	// NodePurged: images of Node were removed, by garbage collection or a fault.
 	NodePurged
-	// PodUnschedulable: no node has room for Pod.
+	// PodUnschedulable: no node has capacity for Pod.
 	PodUnschedulable
 	// PodBound: Pod was bound to Node. This never happens to gated pods.
 	PodBound
@@ -212,15 +212,15 @@ type Node struct {
 	Held, Gone bool
 	// Cordoned means that it is being drained.
 	Cordoned bool
-	// Room is how many more pods of workloads it takes.
-	Room int
+	// Capacity is how many more pods of workloads it takes.
+	Capacity int
 }
 
 // Pool is the state of a node pool.
 type Pool struct {
 	// Nodes exist, and Held of them take no pods yet. Coming were asked for, and the autoscaler may ask for More.
 	Nodes, Held, Coming, More int
-	// Places is how many more pods the nodes take, Open how many nodes have room.
+	// Places is how many more pods the nodes take, Open how many nodes have capacity.
 	Places, Open int
 }
 

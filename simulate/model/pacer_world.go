@@ -32,7 +32,7 @@ func (w *parts) Nodes() int { return len(w.nodes) }
 // Node returns the state of a node.
 func (w *parts) Node(id NodeID) Node {
 	n := w.nodes[id]
-	return Node{Pool: n.pool.id, Zone: n.group.zone, ZoneName: n.group.zoneName, Egress: n.pool.egress.id, Address: n.address, Joined: time.Duration(n.joined), Held: n.held, Gone: n.gone, Cordoned: n.cordoned, Room: int(n.room)}
+	return Node{Pool: n.pool.id, Zone: n.group.zone, ZoneName: n.group.zoneName, Egress: n.pool.egress.id, Address: n.address, Joined: time.Duration(n.joined), Held: n.held, Gone: n.gone, Cordoned: n.cordoned, Capacity: int(n.free)}
 }
 
 // Pool returns the state of a node pool.
@@ -189,7 +189,7 @@ func (w *parts) NodesWithPods(id WorkloadID) map[NodeID]bool {
 	for _, s := range w.workloads[id].sets {
 		for _, list := range []podList{s.pending, s.ready} {
 			for id := list.first; id != None; id = w.pods[id].neighbours.after {
-				if p := &w.pods[id]; p.takesRoom() {
+				if p := &w.pods[id]; p.takesCapacity() {
 					nodes[p.node] = true
 				}
 			}
@@ -199,13 +199,13 @@ func (w *parts) NodesWithPods(id WorkloadID) map[NodeID]bool {
 }
 
 // Release takes the gate off a pod, as one write, and returns when that is done. The scheduler then prefers the given
-// nodes, if they have room and are among those that it scores. The caller must not change the slice afterwards.
+// nodes, if they have capacity and are among those that it scores. The caller must not change the slice afterwards.
 func (w *World) Release(pod PodID, prefer []NodeID) time.Duration {
 	return w.release(pod, destination{prefer: prefer})
 }
 
 // ReleaseTo nominates a pod for a node and takes its gate off, as two writes, and returns when that is done. The scheduler
-// binds the pod to that node if it has room, however large the cluster is.
+// binds the pod to that node if it has capacity, however large the cluster is.
 func (w *World) ReleaseTo(pod PodID, node NodeID) time.Duration {
 	return w.release(pod, destination{prefer: []NodeID{node}, nominated: true})
 }

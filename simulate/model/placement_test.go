@@ -9,7 +9,7 @@ import (
 )
 
 // TestPlacementIsTheRule creates and deletes pods at random and compares each placement with the rule: among nodes with
-// room the preferred ones, then fewest pods of the workload in the zone, then on the node, then most room, then the
+// capacity the preferred ones, then fewest pods of the workload in the zone, then on the node, then most capacity, then the
 // lowest number.
 func TestPlacementIsTheRule(t *testing.T) {
 	t.Parallel()
@@ -64,7 +64,7 @@ func TestPlacementIsTheRule(t *testing.T) {
 					continue
 				}
 				l.add(w, got, 1)
-				got.makeRoom(-1)
+				got.addFree(-1)
 				newPod(w, l.current, noWait).placeOn(w, got)
 			}
 		}
@@ -87,7 +87,7 @@ func byTheRule(w *World, l *workload, prefer []NodeID) *node {
 	}
 	var best *node
 	for _, n := range w.nodes {
-		if n.gone || n.room <= 0 || !l.allows(n.pool) {
+		if n.gone || n.free <= 0 || !l.allows(n.pool) {
 			continue
 		}
 		if best == nil {
@@ -108,7 +108,7 @@ func byTheRule(w *World, l *workload, prefer []NodeID) *node {
 			if onNode[n] < onNode[best] {
 				best = n
 			}
-		case n.room > best.room:
+		case n.free > best.free:
 			best = n
 		}
 	}

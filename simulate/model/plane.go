@@ -12,7 +12,7 @@ import (
 // plane is the control plane of a cluster: controllers, scheduler, and the pacer's client. Clusters share nothing but
 // the network.
 //
-// The scheduler binds pods by priority, then in the order in which they come, as fast as its client may. Pods without room wait by
+// The scheduler binds pods by priority, then in the order in which they come, as fast as its client may. Pods without capacity wait by
 // workload: if one pod finds no node, the others of its workload find none either.
 type plane struct {
 	index    int
@@ -23,18 +23,18 @@ type plane struct {
 	probes   kernel.Stream // how long answers to the pacer take
 	heads    kernel.Stream // the same for its webhook
 
-	queue         []PodID     // pods to bind
-	crowdedOut    []*workload // with pods that wait for room
-	roomGained    bool        // some node has room again
-	turns         int64       // how many pods were bound after a wait for room
-	retryAt       kernel.Time // when waiting pods notice the next new node
-	binder        pace
-	binding       kernel.Ticket
-	destinations  map[PodID]destination // where a release sent a pod, until it is bound
-	search        search
-	hasPriorities bool            // a workload has a priority other than 0
-	preemptors    map[PodID]PodID // by victim, until that has exited
-	out           *ClusterOutcome
+	queue          []PodID     // pods to bind
+	crowdedOut     []*workload // with pods that wait for capacity
+	capacityGained bool        // some node has capacity again
+	turns          int64       // how many pods were bound after a wait for capacity
+	retryAt        kernel.Time // when waiting pods notice the next new node
+	binder         pace
+	binding        kernel.Ticket
+	destinations   map[PodID]destination // where a release sent a pod, until it is bound
+	search         search
+	hasPriorities  bool            // a workload has a priority other than 0
+	preemptors     map[PodID]PodID // by victim, until that has exited
+	out            *ClusterOutcome
 }
 
 // act creates or binds pods if that is due. It returns false if nothing was to do.
@@ -51,7 +51,7 @@ func (c *plane) act(w *World) bool {
 }
 
 func (c *plane) hasPodsToBind() bool {
-	return len(c.queue) > 0 || c.roomGained && len(c.crowdedOut) > 0
+	return len(c.queue) > 0 || c.capacityGained && len(c.crowdedOut) > 0
 }
 
 func (c *plane) schedule(w *World) {
@@ -86,17 +86,17 @@ func (c *plane) schedule(w *World) {
 		delete(c.destinations, id)
 		c.binder.take(w.now)
 		cause := report.ForNode
-		if queue == &c.queue && w.pods[id].flags&podNominated == 0 { // it found room at its first turn
+		if queue == &c.queue && w.pods[id].flags&podNominated == 0 { // it found capacity at its first turn
 			cause = report.ForControlPlane
 		}
 		w.pods[id].waited(w, cause, w.now.Sub(w.pods[id].created)-w.pods[id].heldFor)
 		l.add(w, n, 1)
-		n.makeRoom(-1)
+		n.addFree(-1)
 		id.startOn(w, n)
 	}
 }
 
-// crowdOut has a pod wait for room. The scheduler clears a nomination that fails, and the pod's preference stays.
+// crowdOut has a pod wait for capacity. The scheduler clears a nomination that fails, and the pod's preference stays.
 func (c *plane) crowdOut(w *World, l *workload, id PodID) {
 	if to := c.destinations[id]; to.nominated {
 		c.destinations[id] = destination{prefer: to.prefer}
@@ -127,13 +127,13 @@ func (id PodID) overlappingSyncs(w *World) int {
 	return pods
 }
 
-// pick returns the next pod to bind and its queue. Of the same priority, new pods come first, then those without room if there
-// is room again. The queue is nil if there is no such pod.
+// pick returns the next pod to bind and its queue. Of the same priority, new pods come first, then those without capacity if there
+// is capacity again. The queue is nil if there is no such pod.
 func (c *plane) pick(w *World) (id PodID, queue *[]PodID) {
 	for len(c.queue) > 0 && w.pods[c.queue[0]].phase != PodPending {
 		c.queue = c.queue[1:]
 	}
-	if c.roomGained && (len(c.queue) == 0 || c.hasPriorities) {
+	if c.capacityGained && (len(c.queue) == 0 || c.hasPriorities) {
 		if l := c.nextCrowdedOut(w); l != nil && (len(c.queue) == 0 || l.spec.Priority > w.pods[c.queue[0]].priority(w)) {
 			return l.waiting[0], &l.waiting
 		}
@@ -144,7 +144,7 @@ func (c *plane) pick(w *World) (id PodID, queue *[]PodID) {
 	return c.queue[0], &c.queue
 }
 
-// nextCrowdedOut returns the workload whose turn it is among those that wait and may find room, or nil.
+// nextCrowdedOut returns the workload whose turn it is among those that wait and may find capacity, or nil.
 func (c *plane) nextCrowdedOut(w *World) *workload {
 	still := c.crowdedOut[:0]
 	oldest := make([]*workload, 0, concurrentSyncs+1)
@@ -165,8 +165,8 @@ func (c *plane) nextCrowdedOut(w *World) *workload {
 		i, _ := slices.BinarySearchFunc(oldest, l, func(a, b *workload) int { return int(a.waiting[0] - b.waiting[0]) })
 		oldest = slices.Insert(oldest, i, l)[:min(len(oldest)+1, concurrentSyncs)]
 	}
-	c.crowdedOut, c.roomGained = still, len(oldest) > 0
-	if !c.roomGained {
+	c.crowdedOut, c.capacityGained = still, len(oldest) > 0
+	if !c.capacityGained {
 		return nil
 	}
 	oldest = oldest[:min(len(oldest), oldest[0].waiting[0].overlappingSyncs(w))]

@@ -252,7 +252,7 @@ func (id PodID) deletePod(w *World) {
 		w.held--
 		id.mark(w, false)
 	}
-	if p.takesRoom() {
+	if p.takesCapacity() {
 		w.sets[p.set].workload.uncount(w, w.nodes[p.node], false)
 	}
 	grace := p.gracePeriod(w)
@@ -273,7 +273,7 @@ func (p *pod) gracePeriod(w *World) time.Duration {
 	return w.sets[p.set].workload.spec.TerminationGracePeriod
 }
 
-func (p *pod) takesRoom() bool { return p.node != None && p.flags&podDaemon == 0 }
+func (p *pod) takesCapacity() bool { return p.node != None && p.flags&podDaemon == 0 }
 
 // exit takes a deleted pod off its node.
 func (id PodID) exit(w *World) {
@@ -285,14 +285,14 @@ func (id PodID) exit(w *World) {
 		i := slices.Index(n.pods, id)
 		n.pods = slices.Delete(n.pods, i, i+1)
 	}
-	if p.takesRoom() {
+	if p.takesCapacity() {
 		n := w.nodes[p.node]
 		w.sets[p.set].workload.uncount(w, n, true)
 		if !n.gone && !n.cordoned {
-			n.makeRoom(1)
+			n.addFree(1)
 		}
-		if n.room == 1 { // it was full before
-			n.offerRoom(w)
+		if n.free == 1 { // it was full before
+			n.offerCapacity(w)
 		}
 		if c := n.pool.plane; c.hasPriorities {
 			c.handOver(w, id)

@@ -11,16 +11,16 @@ import (
 // paper, with their rules: first on the nodes that exist or are on their way, then on new ones.
 type provisioning struct {
 	pool    *pool
-	byZone  [][]*paperNode // those with room, the oldest first
+	byZone  [][]*paperNode // those with capacity, the oldest first
 	ordered []*group       // where the new nodes are
 	isZonal bool           // a rule about zones has chosen one of them
 }
 
 // paperNode is a node as the autoscaler imagines it.
 type paperNode struct {
-	pool *pool
-	node *node // nil: it does not exist yet
-	room int32
+	pool     *pool
+	node     *node // nil: it does not exist yet
+	capacity int32
 	// pods counts those of one workload. Workloads are scheduled one after the other.
 	pods int32
 	of   *workload
@@ -61,7 +61,7 @@ type demand struct {
 }
 
 // demands returns the pods of the cluster that the autoscaler sees, which nominated pods are not. Those with the fewest choices
-// come first, so that others do not take their room: pods that cannot use this pool, then pods with rules.
+// come first, so that others do not take their capacity: pods that cannot use this pool, then pods with rules.
 func (p *pool) demands(w *World) (all []demand) {
 	pods, anyMarked := make([]int32, len(w.workloads)), false
 	count := func(ids []PodID) {
@@ -82,7 +82,7 @@ func (p *pool) demands(w *World) (all []demand) {
 		}
 	}
 	if anyMarked {
-		count(p.plane.queue) // they are about to take some of the room on which marked pods are expected
+		count(p.plane.queue) // they are about to take some of the capacity on which marked pods are expected
 	}
 	for _, l := range w.workloads {
 		if pods[l.id] > 0 && !p.scaler.findsExpendable(l) {
@@ -126,7 +126,7 @@ func (s *scaler) expendablePods(w *World) map[NodeID]int32 {
 	return pods
 }
 
-// addNodesOf adds the nodes of a pool that have room or will have. Held nodes count, because autoscalers are told that their
+// addNodesOf adds the nodes of a pool that have capacity or will have. Held nodes count, because autoscalers are told that their
 // taint goes away.
 func (plan *provisioning) addNodesOf(p *pool, expendable map[NodeID]int32) {
 	for _, g := range p.groups {
@@ -134,25 +134,25 @@ func (plan *provisioning) addNodesOf(p *pool, expendable map[NodeID]int32) {
 			continue
 		}
 		for _, n := range g.nodes {
-			room := n.room + expendable[n.id]
+			capacity := n.free + expendable[n.id]
 			if n.held {
-				room = p.room
+				capacity = p.capacity
 			}
-			if room > 0 && !n.cordoned {
-				plan.add(g, n, room)
+			if capacity > 0 && !n.cordoned {
+				plan.add(g, n, capacity)
 			}
 		}
 	}
 	for _, g := range p.ordered {
-		plan.add(g, nil, p.room)
+		plan.add(g, nil, p.capacity)
 	}
 }
 
-func (plan *provisioning) add(g *group, n *node, room int32) {
-	plan.byZone[g.zone] = append(plan.byZone[g.zone], &paperNode{pool: g.pool, node: n, room: room})
+func (plan *provisioning) add(g *group, n *node, capacity int32) {
+	plan.byZone[g.zone] = append(plan.byZone[g.zone], &paperNode{pool: g.pool, node: n, capacity: capacity})
 }
 
-// schedule finds or orders room for some pods of a workload, as far as the pool may grow.
+// schedule finds or orders capacity for some pods of a workload, as far as the pool may grow.
 func (plan *provisioning) schedule(w *World, l *workload, pods int32) {
 	inZone, zones := slices.Clone(l.byZone), plan.zonesOf(w, l)
 	tried := make([]int, len(plan.byZone)) // by zone: so many nodes take no more of these pods
@@ -175,13 +175,13 @@ func (plan *provisioning) schedule(w *World, l *workload, pods int32) {
 			continue
 		}
 		n := plan.byZone[best][tried[best]]
-		n.room--
+		n.capacity--
 		n.pods++
 		inZone[best]++
 		pods--
 	}
 	for _, zone := range zones {
-		for nodes := &plan.byZone[zone]; len(*nodes) > 0 && (*nodes)[0].room == 0; {
+		for nodes := &plan.byZone[zone]; len(*nodes) > 0 && (*nodes)[0].capacity == 0; {
 			*nodes = (*nodes)[1:]
 		}
 	}
@@ -218,7 +218,7 @@ func (l *workload) zoneCeiling(inZone, zones []int32) int32 {
 // always be added.
 func (n *paperNode) takes(l *workload) bool {
 	switch r := l.rules; {
-	case n.room == 0 || !l.allows(n.pool):
+	case n.capacity == 0 || !l.allows(n.pool):
 		return false
 	case r == nil || !r.oncePerNode && r.nodeSkew == 0:
 		return true
@@ -250,6 +250,6 @@ func (plan *provisioning) order(l *workload, inZone []int32, ceiling int32) bool
 		plan.isZonal = true
 	}
 	plan.ordered = append(plan.ordered, g)
-	plan.add(g, nil, p.room)
+	plan.add(g, nil, p.capacity)
 	return true
 }

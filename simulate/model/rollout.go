@@ -215,7 +215,7 @@ func (l *workload) noteStep(w *World) {
 // shares has how many pods the new and the stable set should have.
 type shares struct{ fresh, stable int32 }
 
-// basicShares is CalculateReplicaCountsForBasicCanary of Argo Rollouts 1.10.1. It first adds pods while there is room,
+// basicShares is CalculateReplicaCountsForBasicCanary of Argo Rollouts 1.10.1. It first adds pods while there is capacity,
 // to the stable set before the new one. Then it removes pods while enough others are Ready. stable is nil if no other
 // revision is stable.
 func (l *workload) basicShares(weight int32, stable *set) shares {
@@ -230,10 +230,10 @@ func (l *workload) basicShares(weight int32, stable *set) shares {
 	if stable != nil {
 		desired, old = approximate(l.replicas, weight, upper > l.replicas), stable
 	}
-	room := upper - fresh.want - old.want - others
+	capacity := upper - fresh.want - old.want - others
 	grow := func(from, target int32) int32 {
-		more := max(0, min(target-from, room))
-		room -= more
+		more := max(0, min(target-from, capacity))
+		capacity -= more
 		return from + more
 	}
 	out := shares{stable: grow(old.want, desired.stable)}

@@ -53,7 +53,7 @@ func (s *search) resume(w *World, pod PodID) {
 
 // nextSample returns the nodes that the scheduler scores for the next pod of a workload.
 //
-// Example: 840 of 1,000 nodes have room, and 420 are to be found. The search goes through half of the list.
+// Example: 840 of 1,000 nodes have capacity, and 420 are to be found. The search goes through half of the list.
 func (c *plane) nextSample(w *World, l *workload) sample {
 	nodes, feasible := 0, 0
 	for _, p := range w.pools {

@@ -7,7 +7,7 @@ import (
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
-// scaler adds nodes to a pool for pods that find no room. Like a real autoscaler it sees gated pods only if they are
+// scaler adds nodes to a pool for pods that find no capacity. Like a real autoscaler it sees gated pods only if they are
 // marked as unschedulable.
 type scaler struct {
 	spec      *scenario.Autoscaler
@@ -22,7 +22,7 @@ type scaler struct {
 // rescanAfter is how often both autoscalers look again at pods that stay unschedulable.
 const rescanAfter = 10 * time.Second
 
-// askForNodes tells the autoscalers that a pod of a workload found no room. Karpenter waits until no more pods come for
+// askForNodes tells the autoscalers that a pod of a workload found no capacity. Karpenter waits until no more pods come for
 // a moment. The cluster autoscaler looks at its next scan.
 func (l *workload) askForNodes(w *World) {
 	for _, p := range w.pools {
@@ -70,7 +70,7 @@ func (p *pool) endBatch(w *World) {
 	for _, zone := range p.provision(w) {
 		p.request(w, zone, nil)
 	}
-	for _, l := range w.workloads { // other pods may still take the room that was counted for marked ones
+	for _, l := range w.workloads { // other pods may still take the capacity that was counted for marked ones
 		if l.marked > 0 && l.allows(p) && !s.rescans {
 			s.rescans = true
 			w.queueAction(w.after(rescanAfter), func() {

@@ -105,9 +105,9 @@ func (s *podCounts) fewest(g *group) int32 {
 }
 
 // fits reports whether the scheduler may put a pod of the workload on a node.
-func (l *workload) fits(n *node, c ceiling) bool { return n.room > 0 && l.mayRunOn(n, c) }
+func (l *workload) fits(n *node, c ceiling) bool { return n.free > 0 && l.mayRunOn(n, c) }
 
-// mayRunOn is fits for a node that has room.
+// mayRunOn is fits for a node that has capacity.
 func (l *workload) mayRunOn(n *node, c ceiling) bool {
 	if !l.allows(n.pool) || n.cordoned {
 		return false
@@ -141,6 +141,6 @@ func (l *workload) placeApart(w *World, scored sample, c ceiling) *node {
 func (l *workload) reconsider() {
 	if l.rules != nil && l.full {
 		l.full = false
-		l.plane.roomGained = true
+		l.plane.capacityGained = true
 	}
 }

@@ -91,7 +91,7 @@ func TestTheSchedulerKeepsRequiredRules(t *testing.T) {
 			}
 			l := w.sets[p.set].workload
 			for _, n := range w.nodes {
-				if n.room > 0 && l.allows(n.pool) && keepsRules(w, l, n, None) {
+				if n.free > 0 && l.allows(n.pool) && keepsRules(w, l, n, None) {
 					t.Fatalf("pod %d waits although node %d would take it", id, n.id)
 				}
 			}

@@ -15,7 +15,7 @@ type admission struct {
 	maxHeld    int            // in a namespace
 	overCap    int            // pods that were not held because of maxHeld
 	hopeless   int            // pods that were not held because waiting would not help
-	// passes tells which pods need no turn. Pods whose images are everywhere are simulated with a turn, which lets them go
+	// passes tells which pods need no cycle. Pods whose images are everywhere are simulated with a cycle, which lets them go
 	// at once.
 	passes   intake.Passes[*account]
 	siblings intake.Siblings[replicaSet]
@@ -47,14 +47,14 @@ func (a *admission) leads(w *workload) bool {
 	return a.enforce && !w.neverHeld && a.policy.EngineFollow() != nil && a.held[w.spec.Namespace] < a.maxHeld
 }
 
-// pass reports whether a new pod of a group starts without a turn, and counts it if so.
+// pass reports whether a new pod of a group starts without a cycle, and counts it if so.
 func (a *admission) pass(g *group) bool {
 	w := g.workload
 	coming := max(0, w.Replicas-w.revision(g.revision).Live) + g.held + 1
 	return a.mayPass() && !a.siblings.NeedGate(a.now(), g.owner()) && a.passes.Start(a.now(), coming, a.registries.needs(w.id, g.revision))
 }
 
-// passNode reports whether a new node starts its DaemonSets without a turn, and counts it if so.
+// passNode reports whether a new node starts its DaemonSets without a cycle, and counts it if so.
 func (a *admission) passNode(bundle engine.Group, images []model.ImageID) bool {
 	return !a.engine.NeedsGate(&bundle) && a.passes.Start(a.now(), 1, a.registries.needsOf(images))
 }
@@ -64,7 +64,7 @@ func (a *admission) fits(w *workload, revision int32) bool {
 	return a.mayPass() && a.passes.Allows(w.Replicas, a.registries.needs(w.id, revision))
 }
 
-// mayPass reports whether pods start without a turn at all.
+// mayPass reports whether pods start without a cycle at all.
 func (a *admission) mayPass() bool { return !a.away() && !a.engine.NeedsGate(&a.group) }
 
 // count notes that more pods of a workload are held now, or fewer.

@@ -35,7 +35,7 @@ func hasStatus(p *scenario.NodePool) bool {
 func (n *nodes) ordered(id model.PoolID) {
 	n.pollSoon(id)
 	if hasClaims(&n.spec.NodePools[id]) {
-		n.tellClaims(id)
+		n.announceClaims(id)
 		n.signal()
 	}
 }
@@ -46,7 +46,7 @@ func (n *nodes) pollSoon(id model.PoolID) {
 		return
 	}
 	n.pollAt = n.world.Now().Truncate(statusPollInterval) + statusPollInterval
-	if !n.signalled && n.pollAt < n.turnAt {
+	if !n.signalled && n.pollAt < n.cycleAt {
 		n.wakeAt(max(n.pollAt, n.writtenAt))
 	}
 }
@@ -107,18 +107,18 @@ func (n *nodes) growth(p *pool, isEmpty bool) *engine.Growth {
 	return intake.Growth(kinds, isEmpty)
 }
 
-// room returns how many more pods fit on the nodes of a pool, with those that are held or have a NodeClaim.
-func (n *nodes) room(p *pool) engine.Room {
-	room := engine.Room{PerNode: n.placesOfNewNode(p)}
+// capacity returns how many more pods fit on the nodes of a pool, with those that are held or have a NodeClaim.
+func (n *nodes) capacity(p *pool) engine.Capacity {
+	capacity := engine.Capacity{PerNode: n.placesOfNewNode(p)}
 	for _, id := range p.members {
 		member := n.world.Pool(id)
 		coming := member.Held + n.claims[id].count()
-		room.Nodes += member.Open + coming
-		room.Coming += coming * n.spec.NodePools[id].PodsPerNode
-		room.Pods += member.Places
+		capacity.Nodes += member.Open + coming
+		capacity.Coming += coming * n.spec.NodePools[id].PodsPerNode
+		capacity.Pods += member.Places
 	}
-	room.Pods += room.Coming
-	return room
+	capacity.Pods += capacity.Coming
+	return capacity
 }
 
 // placesOfNewNode returns how many pods a new node of a pool seems to take, or 0. Only a node or a NodeClaim shows a size: at best

@@ -26,8 +26,8 @@ func tapped(t *testing.T, text string, listen func(engine.Record, *engine.Decisi
 	return c
 }
 
-// poolView describes what the engine knows of a pool, and of the room for a group there.
-func poolView(p *engine.Pool, room *engine.Room) string {
+// poolView describes what the engine knows of a pool, and of the capacity for a group there.
+func poolView(p *engine.Pool, capacity *engine.Capacity) string {
 	view := fmt.Sprintf("%d nodes", len(p.Nodes))
 	switch g := p.Growth; {
 	case g == nil:
@@ -38,8 +38,8 @@ func poolView(p *engine.Pool, room *engine.Room) string {
 	default:
 		view += ", grows"
 	}
-	if room != nil {
-		view += fmt.Sprintf(", %d coming, %d per node", room.Coming, room.PerNode)
+	if capacity != nil {
+		view += fmt.Sprintf(", %d coming, %d per node", capacity.Coming, capacity.PerNode)
 	}
 	return view
 }
@@ -108,7 +108,7 @@ func TestTheEngineSeesOnlyWhatTheAutoscalerShows(t *testing.T) {
 					if d == nil || group == nil {
 						return
 					}
-					if view := ": " + poolView(pool, group.Room); len(got) == 0 || !strings.HasSuffix(got[len(got)-1], view) {
+					if view := ": " + poolView(pool, group.Capacity); len(got) == 0 || !strings.HasSuffix(got[len(got)-1], view) {
 						got = append(got, sinceStart(r.At).Truncate(time.Second).String()+view)
 					}
 				})

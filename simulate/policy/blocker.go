@@ -7,7 +7,7 @@ import (
 	"github.com/pullpace/pace/pacer/pullfirst"
 )
 
-// The holds of a Deployment end together. While all its pulls go well, one that cannot end yet keeps every other waiting, so a turn
+// The holds of a Deployment end together. While all its pulls go well, one that cannot end yet keeps every other waiting, so a cycle
 // need only look at this blocker and at the pulls that have changed.
 
 // blockerAmong returns the hold whose deadline comes first, so that it also says when the rollout is due. It returns nil if none has

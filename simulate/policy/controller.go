@@ -15,12 +15,12 @@ import (
 )
 
 // controller is Pace's controller in a simulated world. Its parts watch one kind of thing each and queue what they see
-// in the feed. Turns tell it to the engine and carry out what the engine decides.
+// in the feed. Cycles pass it to the engine and carry out what the engine decides.
 type controller struct {
 	*feed
 	registries        *registries
 	nodes             *nodes
-	errands           *errands
+	nodePulls         *nodePulls
 	workloads         *workloads
 	pods              *pods
 	admission         *admission
@@ -60,7 +60,7 @@ func newController(spec *scenario.Spec, p *scenario.Pace, index int) (*controlle
 	if policy.DeleteFirst == v1alpha1.PauseRollout {
 		return nil, fmt.Errorf("reading the policy: deleteFirst %s is not simulated", v1alpha1.PauseRollout)
 	}
-	f := &feed{spec: spec, index: index, policy: policy, enforce: policy.Mode == v1alpha1.Enforce, debounce: engine.TurnDebounce}
+	f := &feed{spec: spec, index: index, policy: policy, enforce: policy.Mode == v1alpha1.Enforce, debounce: engine.CycleDebounce}
 	if len(spec.Clusters) > 0 {
 		f.cluster = spec.Clusters[index]
 	}
@@ -74,12 +74,12 @@ func newController(spec *scenario.Spec, p *scenario.Pace, index int) (*controlle
 	if maxHold, holds := policy.HoldsNodes(); holds {
 		c.nodes.maxHold = maxHold
 	}
-	c.errands = &errands{feed: f, registries: c.registries, nodes: c.nodes, byNode: map[model.NodeID][]*errand{}, byGroup: map[core.GroupID][]*errand{}}
+	c.nodePulls = &nodePulls{feed: f, registries: c.registries, nodes: c.nodes, byNode: map[model.NodeID][]*nodePull{}, byGroup: map[core.GroupID][]*nodePull{}}
 	c.admission = &admission{feed: f, registries: c.registries, maxHeld: int(*policy.MaxGatedPerNamespace)}
 	policy.ApplyTo(&c.admission.group, v1alpha1.PlaceablePods)
 	c.workloads = &workloads{feed: f, registries: c.registries, nodes: c.nodes, admission: c.admission, groupsByID: map[core.GroupID]*group{}}
 	c.pods = &pods{feed: f, nodes: c.nodes, workloads: c.workloads, admission: c.admission, successors: map[model.PodID]successor{}}
-	c.prePulls = &prePulls{feed: f, nodes: c.nodes, errands: c.errands, workloads: c.workloads}
+	c.prePulls = &prePulls{feed: f, nodes: c.nodes, nodePulls: c.nodePulls, workloads: c.workloads}
 	c.steps = &steps{feed: f, workloads: c.workloads, pods: c.pods, admission: c.admission}
 	c.pods.stepReleasedAt = c.steps.releasedAt
 	probes := &imageProbes{feed: f, registries: c.registries, answers: map[model.ImageID]model.Reading{}}
@@ -89,7 +89,7 @@ func newController(spec *scenario.Spec, p *scenario.Pace, index int) (*controlle
 	c.deletionAdmission = &deletionAdmission{feed: f, registries: c.registries, deletions: c.deletions,
 		probes: probes, failing: map[replicaSet]map[model.PodID]bool{}}
 	c.drains = &drains{feed: f, workloads: c.workloads, deletions: c.deletions, admission: c.deletionAdmission, since: map[model.NodeID]time.Time{}}
-	c.failures = &failures{feed: f, registries: c.registries, pods: c.pods, errands: c.errands, admission: c.admission, deletions: c.deletions}
+	c.failures = &failures{feed: f, registries: c.registries, pods: c.pods, nodePulls: c.nodePulls, admission: c.admission, deletions: c.deletions}
 	return c, nil
 }
 
@@ -113,7 +113,7 @@ func (c *controller) Gate(id model.PodID) bool {
 		} else {
 			c.pods.hold(id)
 		}
-	case w.spec.Kind == scenario.Rollout, w.spec.Kind == scenario.StatefulSet: // it is held only until a turn has chosen its node
+	case w.spec.Kind == scenario.Rollout, w.spec.Kind == scenario.StatefulSet: // it is held only until a cycle has chosen its node
 		if c.admission.leads(w) && !c.admission.pass(g) {
 			c.pods.hold(id)
 		}
@@ -151,7 +151,7 @@ func (c *controller) Keep(pods []model.PodID) bool {
 func (c *controller) KeepEvicted(pod model.PodID) bool { return c.drains.keeps(pod) }
 
 // GateNode decides whether a node that joins is held. The controller decides while a node gets ready, and taints none that may
-// start. A simulated node is ready at once, so even a hold of one turn would send waiting pods to other nodes.
+// start. A simulated node is ready at once, so even a hold of one cycle would send waiting pods to other nodes.
 func (c *controller) GateNode(id model.NodeID) bool {
 	if c.nodes.maxHold == 0 {
 		return false
@@ -175,17 +175,17 @@ func (c *controller) Observe(e model.Event) {
 		c.stop()
 	case model.TimerFired:
 		if e.Timer == c.timer {
-			c.turn()
+			c.cycle()
 		}
 	case model.NodeAdded:
 		c.prePulls.nodesChanged()
 		c.nodes.join(e.Node)
-		c.errands.nodeJoined(e.Node)
+		c.nodePulls.nodeJoined(e.Node)
 		c.signal()
 	case model.NodeGone:
 		c.prePulls.nodesChanged()
 		c.nodes.gone(e.Node)
-		c.errands.nodeGone(e.Node)
+		c.nodePulls.nodeGone(e.Node)
 		c.deletions.touchAll()
 		c.signal()
 	case model.NodeCordoned:
@@ -197,7 +197,7 @@ func (c *controller) Observe(e model.Event) {
 		c.nodes.reportLater(e.Node)
 	case model.PullBegan:
 		if e.Pod == model.None && !c.pullsFirst(e) { // of a DaemonSet
-			c.errands.daemonPulls(e)
+			c.nodePulls.daemonPulls(e)
 		}
 	case model.PullQueued, model.PullReported:
 		c.pullEvent(e)
@@ -236,7 +236,7 @@ func (c *controller) startShown(e model.Event) {
 		c.pods.observe(e)
 		return
 	}
-	c.errands.pulled(e.Node, e.Image)
+	c.nodePulls.pulled(e.Node, e.Image)
 	if h := c.deletions.pulling(e.Puller); h != nil {
 		c.deletions.started(h, e.Image)
 	}
@@ -292,7 +292,7 @@ func (c *controller) MayReplace(id model.PoolID) int {
 	if scaler := c.spec.NodePools[id].Autoscaler; !c.policy.PausesDisruption() || scaler == nil || scaler.Type != scenario.Karpenter {
 		return math.MaxInt
 	}
-	c.signal() // a turn asks for new readings, if the last ones are old
+	c.signal() // a cycle asks for new probe results, if the last ones are old
 	if c.away() {
 		return 0 // what it wrote last still holds
 	}

@@ -20,7 +20,7 @@ type listener struct {
 	*engine.Engine
 	releases   []engine.Release
 	releasedAt []time.Duration
-	went       []time.Duration // when each pod was released, because a turn writes only a part of a decision
+	went       []time.Duration // when each pod was released, because a cycle writes only a part of a decision
 }
 
 func (l *listener) Observe(now time.Time, ev engine.Event) {

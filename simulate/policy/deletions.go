@@ -49,7 +49,7 @@ type heldRollout struct {
 
 	held      int             // deletions that are not released
 	active    []*heldDeletion // those whose pull the engine has released; it may have some that have ended since
-	changed   []*heldDeletion // those among them whose pull has changed since the last turn
+	changed   []*heldDeletion // those among them whose pull has changed since the last cycle
 	blocker   *heldDeletion   // see blockerAmong; nil: there is none
 	recheckAt time.Time
 	proven    bool      // a node has had the images for one of its holds
@@ -292,7 +292,7 @@ func (d *deletions) workloadChanged(w *workload) {
 	}
 }
 
-// advance ends the holds that are over, queues the next pulls, and places replacements. Call it once in a turn, before the engine decides.
+// advance ends the holds that are over, queues the next pulls, and places replacements. Call it once in a cycle, before the engine decides.
 func (d *deletions) advance() {
 	for ; len(d.reserving) > 0 && d.now().Sub(d.reserving[0].goneAt) >= pullfirst.ReplacedWithin; d.reserving = d.reserving[1:] {
 		d.dropStandIn(d.reserving[0])
@@ -332,5 +332,5 @@ func (d *deletions) meetAgain() {
 		d.endAheadPulls(r)
 		d.workloadChanged(r.workload)
 	}
-	d.tellAgain()
+	d.announceAgain()
 }

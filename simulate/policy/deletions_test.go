@@ -95,7 +95,7 @@ func (u upgrade) play(t *testing.T) (*model.Outcome, *keeper) {
 	return out, seen
 }
 
-// A pod is missing while it exits and starts, and for two turns at its gate. After the trouble a kubelet retries within 5m15s, and
+// A pod is missing while it exits and starts, and for two cycles at its gate. After the trouble a kubelet retries within 5m15s, and
 // each pod then takes less than a minute.
 func TestOldPodsRunUntilTheirReplacementsCanPull(t *testing.T) {
 	t.Parallel()

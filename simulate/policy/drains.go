@@ -56,7 +56,7 @@ func (d *drains) keeps(id model.PodID) bool {
 
 func (d *drains) hasLostNode(h *heldDeletion) bool {
 	node := d.world.Node(h.node)
-	return node.Room == 0 && h.hold.Reason() != core.HoldExpired // a node that is drained or gone has none either
+	return node.Capacity == 0 && h.hold.Reason() != core.HoldExpired // a node that is drained or gone has none either
 }
 
 // judge returns why the replacement of a pod needs a node that has its images, or nothing.
@@ -80,14 +80,14 @@ func (d *drains) judge(w *workload, id model.PodID, when v1alpha1.PullFirstWhen)
 	}.Judge()
 }
 
-// hold chooses the node for the replacement of a pod, and begins the hold or begins it anew. It returns false if no node has room.
+// hold chooses the node for the replacement of a pod, and begins the hold or begins it anew. It returns false if no node has capacity.
 func (d *drains) hold(w *workload, id model.PodID, terms pullfirst.Terms, risk pullfirst.Risk) bool {
 	terms.Risk = risk
 	d.deletions.forgetEviction(id)
 	r := d.deletions.drainOf(w, d.world.Pod(id).Revision)
 	node := d.deletions.choose(r, id, risk)
 	if node == model.None {
-		d.world.LetDelete(id)
+		d.world.AllowDeletion(id)
 		return false
 	}
 	d.world.KeepEvicted(id)

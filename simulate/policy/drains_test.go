@@ -30,7 +30,7 @@ func drained(t *testing.T, policy, workload, faults string) *model.Outcome {
 	return out
 }
 
-// The trouble lasts until minute 60. A pod is missing while it starts, which takes 5 s, and for two turns at its gate.
+// The trouble lasts until minute 60. A pod is missing while it starts, which takes 5 s, and for two cycles at its gate.
 func TestEvictedPodsRunUntilTheirReplacementsCanPull(t *testing.T) {
 	t.Parallel()
 	for _, workload := range []string{"replicas: 1", "replicas: 2", "kind: StatefulSet, replicas: 1", "replicas: 1, imagePullPolicy: Always",

@@ -38,7 +38,7 @@ func (f *feed) keepsData(w *scenario.Workload) bool {
 func (c *controller) evict(eviction engine.Eviction) {
 	id := model.PodID(numberIn(string(eviction.Pod), podPrefix))
 	if id == model.None {
-		c.errands.evict(eviction.Pod)
+		c.nodePulls.evict(eviction.Pod)
 		return
 	}
 	if slices.ContainsFunc(c.failures.shown[id], func(f engine.PullFailed) bool { return f.Class.RefusesImage() }) {

@@ -16,12 +16,12 @@ type failures struct {
 	*feed
 	registries *registries
 	pods       *pods
-	errands    *errands
+	nodePulls  *nodePulls
 	admission  *admission
 	deletions  *deletions
 	// shown has the failures in the status of each pod of a workload, by image.
 	shown map[model.PodID][]engine.PullFailed
-	// queued is the memory for the failures in pullNews. A day may have millions, so each turn reuses it.
+	// queued is the memory for the failures in pullNews. A day may have millions, so each cycle reuses it.
 	queued []engine.PullFailed
 	// backOffs are the times at which the statuses of retrying pods will show a back-off, in order.
 	backOffs []backOff
@@ -86,8 +86,8 @@ func (r *failures) failed(e model.Event) {
 		r.queue(f)
 		return
 	}
-	for errand := range r.errands.pulling(e.Node, e.Image) {
-		f.Pod = errand.pod
+	for nodePull := range r.nodePulls.pulling(e.Node, e.Image) {
+		f.Pod = nodePull.pod
 		r.queue(f)
 	}
 	if f.Pod == "" {
@@ -104,7 +104,7 @@ func (r *failures) retryUntil(id model.PodID, due time.Duration) {
 	r.backOffs = slices.Insert(r.backOffs, i, backOff{pod: id, due: due})
 }
 
-// catchUp brings what a turn is about to tell to the statuses as they are now. It ends the retries whose back-off shows, and drops the
+// catchUp brings what a cycle is about to tell to the statuses as they are now. It ends the retries whose back-off shows, and drops the
 // failures of pods that are gone or have their image.
 func (r *failures) catchUp() {
 	for ; len(r.backOffs) > 0 && r.backOffs[0].due <= r.world.Now(); r.backOffs = r.backOffs[1:] {
@@ -131,7 +131,7 @@ func (r *failures) nextBackOff() time.Duration {
 	return r.backOffs[0].due
 }
 
-// queue has the next turn tell of a failure.
+// queue has the next cycle tell of a failure.
 func (r *failures) queue(f engine.PullFailed) {
 	if len(r.pullNews) == 0 {
 		r.queued = r.queued[:0]

@@ -21,7 +21,7 @@ func clock(sinceStart time.Duration) time.Time {
 // sinceStart turns a time of the engine back into one of the run.
 func sinceStart(t time.Time) time.Duration { return t.Sub(clock(0)) }
 
-// feed brings events to the engine. The parts of a controller queue what they see, and the next turn tells it.
+// feed brings events to the engine. The parts of a controller queue what they see, and the next cycle tells it.
 type feed struct {
 	// These never change for a controller: the cluster that it runs in and its policy.
 	spec    *scenario.Spec
@@ -33,16 +33,16 @@ type feed struct {
 
 	engine decider // nil while the controller is away
 
-	nodeNews []engine.Event    // nodes and errands: told first in a turn
+	nodeNews []engine.Event    // nodes and nodePulls: told first in a cycle
 	pullEnds []engine.PullSeen // told before the pods
 	pullNews []engine.Event    // answers about images and failed pulls: told after the pods
 	readings []engine.Event    // told last
 
-	signalled bool          // something changed since the last turn
-	debounce  time.Duration // how long a turn waits for more changes
-	turnAt    time.Duration // the next turn
-	timer     int32         // starts the next turn; timers with other numbers are out of date
-	writtenAt time.Duration // when the last write of a turn will be done
+	signalled bool          // something changed since the last cycle
+	debounce  time.Duration // how long a cycle waits for more changes
+	cycleAt   time.Duration // the next cycle
+	timer     int32         // starts the next cycle; timers with other numbers are out of date
+	writtenAt time.Duration // when the last write of a cycle will be done
 
 	collected *engine.World // all events for an engine that starts; nil: the engine hears each at once
 	pod       engine.Pod    // reused for each pod that the engine hears of
@@ -61,14 +61,14 @@ func (f *feed) reset() {
 	f.pullNews = nil
 	f.readings = nil
 	f.signalled = false
-	f.turnAt = never
+	f.cycleAt = never
 }
 
 func (f *feed) away() bool { return f.engine == nil }
 
 func (f *feed) now() time.Time { return clock(f.world.Now()) }
 
-// signal has a turn come soon. It waits a moment for other changes, and until the last turn has written all.
+// signal has a cycle come soon. It waits a moment for other changes, and until the last cycle has written all.
 func (f *feed) signal() {
 	if f.signalled || f.away() {
 		return
@@ -77,9 +77,9 @@ func (f *feed) signal() {
 	f.wakeAt(max(f.world.Now()+f.debounce, f.writtenAt))
 }
 
-// wakeAt sets the timer of the next turn. Timers of all clusters share one number: those of cluster 3 are 3, 19, 35 ...
+// wakeAt sets the timer of the next cycle. Timers of all clusters share one number: those of cluster 3 are 3, 19, 35 ...
 func (f *feed) wakeAt(due time.Duration) {
-	f.turnAt = due
+	f.cycleAt = due
 	f.timer = (f.timer/maxClusters+1)%(1<<20)*maxClusters + int32(f.index)
 	f.world.SetTimer(due, f.timer)
 }
@@ -93,8 +93,8 @@ func (f *feed) tell(event engine.Event) {
 	f.engine.Observe(f.now(), event)
 }
 
-// tellPod tells of a pod. The engine keeps no part of it, so that all pods can share one variable.
-func (f *feed) tellPod(pod *engine.Pod) {
+// announcePod tells of a pod. The engine keeps no part of it, so that all pods can share one variable.
+func (f *feed) announcePod(pod *engine.Pod) {
 	if f.collected != nil {
 		f.tell(engine.Event{Pod: new(*pod)})
 		return
@@ -103,8 +103,8 @@ func (f *feed) tellPod(pod *engine.Pod) {
 	f.tell(engine.Event{Pod: &f.pod})
 }
 
-// tellAll tells a queue of events and empties it.
-func (f *feed) tellAll(queue *[]engine.Event) {
+// announceAll tells a queue of events and empties it.
+func (f *feed) announceAll(queue *[]engine.Event) {
 	for _, event := range *queue {
 		f.tell(event)
 	}

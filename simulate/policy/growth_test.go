@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// A turn that looks at all holds copies or sorts them, so the allocated bytes count that work. The test is not parallel, because they
+// A cycle that looks at all holds copies or sorts them, so the allocated bytes count that work. The test is not parallel, because they
 // are those of the process.
 func TestTheWorkOfAHeldRolloutGrowsAsItsNodes(t *testing.T) {
 	for name, tc := range map[string]struct {

@@ -31,7 +31,7 @@ func (d *deletions) advanceHolds(r *heldRollout) {
 		}
 	}
 	for _, h := range d.transition(r, holds) {
-		d.writtenAt = max(d.writtenAt, d.world.LetDelete(h.pod))
+		d.writtenAt = max(d.writtenAt, d.world.AllowDeletion(h.pod))
 	}
 	if r.endsTogether() {
 		r.blocker = blockerAmong(holds, now)

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// 2,500 nodes have the image. The pods come at once, and are released over several turns, each of which describes only a sample of the nodes
+// 2,500 nodes have the image. The pods come at once, and are released over several cycles, each of which describes only a sample of the nodes
 // that have one already. They must still spread evenly, and ten pulls add at most ten nodes.
 func TestPodsFindTheirImageBeyondTheSampleOfALargePool(t *testing.T) {
 	t.Parallel()

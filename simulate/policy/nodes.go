@@ -40,20 +40,20 @@ func nodeNumber(name core.NodeID) model.NodeID {
 	return model.NodeID(numberIn(string(name), nodePrefix))
 }
 
-// nodes tells the engine of nodes, of pools and of the room there.
+// nodes tells the engine of nodes, of pools and of the capacity there.
 type nodes struct {
 	*feed
-	registries  *registries
-	names       []core.NodeID // by node, those of other clusters included
-	pools       []*pool
-	listed      []bool         // by image: a node has listed it
-	claims      []claims       // by node pool
-	statuses    []groupStatus  // by node pool
-	pollAt      time.Duration  // when the controller sees the next change of those
-	roomChanged bool           // for a pool, since groups were last told of it
-	reports     []report       // due soon, in order
-	reporting   []bool         // by node: it has a report due
-	filled      []model.NodeID // where pods came or went since the last turn
+	registries      *registries
+	names           []core.NodeID // by node, those of other clusters included
+	pools           []*pool
+	listed          []bool         // by image: a node has listed it
+	claims          []claims       // by node pool
+	statuses        []groupStatus  // by node pool
+	pollAt          time.Duration  // when the controller sees the next change of those
+	capacityChanged bool           // for a pool, since groups were last told of it
+	reports         []report       // due soon, in order
+	reporting       []bool         // by node: it has a report due
+	filled          []model.NodeID // where pods came or went since the last cycle
 
 	maxHold time.Duration // how long a new node is held at most; 0: none is held
 	notHeld int           // new nodes, because too many others were held
@@ -65,10 +65,10 @@ type pool struct {
 	user      *scenario.Workload // one that has these constraints
 	name      string             // for people
 	members   []model.PoolID
-	suppliers []model.PoolID // the node pools that seem to add nodes to it
-	grows     bool           // the engine was told of a Growth
-	room      *engine.Room   // nil unless it grows
-	changed   bool           // its nodes or its growth changed since the last turn
+	suppliers []model.PoolID   // the node pools that seem to add nodes to it
+	grows     bool             // the engine was told of a Growth
+	capacity  *engine.Capacity // nil unless it grows
+	changed   bool             // its nodes or its growth changed since the last cycle
 }
 
 // claims numbers the NodeClaims of a node pool: from the first whose node is not there yet to the next to be made.
@@ -165,7 +165,7 @@ func (n *nodes) meet() {
 func (n *nodes) join(id model.NodeID) {
 	n.meet()
 	n.nodeNews = append(n.nodeNews, n.status(id))
-	n.tellClaims(n.world.Node(id).Pool)
+	n.announceClaims(n.world.Node(id).Pool)
 	n.pollSoon(n.world.Node(id).Pool)
 	n.filled = append(n.filled, id)
 }
@@ -203,13 +203,13 @@ func (n *nodes) reportLater(id model.NodeID) {
 	n.reporting[id] = true
 	due := (n.world.Now() + reportDelay).Truncate(reportDelay/3) + reportDelay/3
 	n.reports = append(n.reports, report{id, due})
-	if len(n.reports) == 1 && !n.signalled && due < n.turnAt {
+	if len(n.reports) == 1 && !n.signalled && due < n.cycleAt {
 		n.wakeAt(max(due, n.writtenAt))
 	}
 }
 
-// tellReports tells of the nodes that report by now.
-func (n *nodes) tellReports() {
+// announceReports tells of the nodes that report by now.
+func (n *nodes) announceReports() {
 	for ; len(n.reports) > 0 && n.reports[0].due <= n.world.Now(); n.reports = n.reports[1:] {
 		id := n.reports[0].node
 		n.reporting[id] = false
@@ -219,21 +219,21 @@ func (n *nodes) tellReports() {
 	}
 }
 
-// tellRoom tells how many more pods the nodes take where some came or went. A held node stays in the list until it takes pods.
-func (n *nodes) tellRoom() {
+// announceCapacity tells how many more pods the nodes take where some came or went. A held node stays in the list until it takes pods.
+func (n *nodes) announceCapacity() {
 	slices.Sort(n.filled)
 	n.filled = slices.DeleteFunc(slices.Compact(n.filled), func(id model.NodeID) bool {
 		node := n.world.Node(id)
 		if !node.Held && !node.Gone && n.owns(node) {
-			n.tell(engine.Event{Spare: &engine.Spare{Node: n.names[id], Pods: node.Room}}) // pods of a scenario ask for no CPU or memory
+			n.tell(engine.Event{Spare: &engine.Spare{Node: n.names[id], Pods: node.Capacity}}) // pods of a scenario ask for no CPU or memory
 		}
 		return !node.Held
 	})
 }
 
-// tellPools tells of the pools that changed, and looks how much room there is in those that grow.
+// announcePools tells of the pools that changed, and looks how much capacity there is in those that grow.
 // What new nodes will pull changes with the images of DaemonSets.
-func (n *nodes) tellPools(daemonSetsChanged bool) {
+func (n *nodes) announcePools(daemonSetsChanged bool) {
 	n.pollStatus()
 	for _, p := range n.pools {
 		if p.changed || p.grows && daemonSetsChanged {
@@ -243,18 +243,18 @@ func (n *nodes) tellPools(daemonSetsChanged bool) {
 			p.changed, p.grows = false, growth != nil
 			n.tell(engine.Event{Pool: &engine.Pool{ID: p.id, Name: p.name, Nodes: nodes, Growth: growth}})
 		}
-		before := p.room
+		before := p.capacity
 		if !p.grows {
-			p.room = nil
-		} else if room := n.room(p); before == nil || *before != room {
-			p.room = new(room)
+			p.capacity = nil
+		} else if capacity := n.capacity(p); before == nil || *before != capacity {
+			p.capacity = new(capacity)
 		}
-		n.roomChanged = n.roomChanged || p.room != before
+		n.capacityChanged = n.capacityChanged || p.capacity != before
 	}
 }
 
-// tellClaims tells of the nodes that Karpenter has launched, and of the images that each will pull for itself.
-func (n *nodes) tellClaims(id model.PoolID) {
+// announceClaims tells of the nodes that Karpenter has launched, and of the images that each will pull for itself.
+func (n *nodes) announceClaims(id model.PoolID) {
 	n.poolChanged(id)
 	if !hasClaims(&n.spec.NodePools[id]) {
 		return

@@ -55,7 +55,7 @@ func (l *listener) nodesLetGo(reason core.Reason, until time.Duration) int {
 	return count
 }
 
-// passingNodes need no turn: a tenth of the limit is 3 units, and a pull may cost 2.
+// passingNodes need no cycle: a tenth of the limit is 3 units, and a pull may cost 2.
 const passingNodes = 1
 
 // Forty nodes need forty units, and there are thirty. If nodes are held, thirty go at once, and ten when the units come

@@ -21,7 +21,7 @@ type pods struct {
 	names     []string   // of namesInBlock pods each, made when first used
 	states    []podState // by pod
 	changed   []model.PodID
-	// newRepairs are the pods of Deployments that were gated as repairs since the last turn.
+	// newRepairs are the pods of Deployments that were gated as repairs since the last cycle.
 	newRepairs []model.PodID
 	// stepReleasedAt returns when the step of a Rollout was released that pays for a pod. Zero: none does.
 	stepReleasedAt func(model.PodID) time.Time
@@ -36,12 +36,12 @@ type successor struct {
 
 // podState is what the controller knows of a pod besides what the world shows.
 type podState struct {
-	released time.Duration // 0: it was not
-	group    int32         // None: the engine does not hear of it
-	held     bool
-	marked   bool // it asks for a node while it is gated
-	noRoom   bool // the scheduler found no node
-	placed   bool // we chose its node
+	released   time.Duration // 0: it was not
+	group      int32         // None: the engine does not hear of it
+	held       bool
+	marked     bool // it asks for a node while it is gated
+	noCapacity bool // the scheduler found no node
+	placed     bool // we chose its node
 
 	retrying bool // its status shows a failed pull, and no back-off yet
 
@@ -50,9 +50,9 @@ type podState struct {
 }
 
 func (p *pods) reset() {
-	room := p.world.PodCapacity()
+	capacity := p.world.PodCapacity()
 	p.newRepairs = nil
-	p.states, p.changed = make([]podState, 0, room), make([]model.PodID, 0, room)
+	p.states, p.changed = make([]podState, 0, capacity), make([]model.PodID, 0, capacity)
 }
 
 // Names share blocks of text. There may be millions, and the garbage collector would visit each.
@@ -106,7 +106,7 @@ func (p *pods) meet(id model.PodID) *workload {
 	return w
 }
 
-// meetAgain has a new controller look at all pods. Marks on pods show it which were released, placed or found no room.
+// meetAgain has a new controller look at all pods. Marks on pods show it which were released, placed or found no capacity.
 func (p *pods) meetAgain(marks []podState) {
 	for id := range model.PodID(p.world.Pods()) {
 		if p.meet(id) == nil {
@@ -115,8 +115,8 @@ func (p *pods) meetAgain(marks []podState) {
 		if int(id) < len(marks) {
 			marks[id].group, marks[id].held = p.states[id].group, false
 			p.states[id] = marks[id]
-			p.states[id].noRoom = false
-			p.setNoRoom(id, marks[id].noRoom && p.world.Pod(id).Phase == model.PodPending)
+			p.states[id].noCapacity = false
+			p.setNoCapacity(id, marks[id].noCapacity && p.world.Pod(id).Phase == model.PodPending)
 		}
 		if p.world.Pod(id).Phase == model.PodGated {
 			p.hold(id)
@@ -162,7 +162,7 @@ func (p *pods) checkRepairs() {
 	p.newRepairs = p.newRepairs[:0]
 }
 
-// markChanged has the next turn tell of a pod.
+// markChanged has the next cycle tell of a pod.
 func (p *pods) markChanged(id model.PodID) {
 	p.changed = append(p.changed, id)
 	p.signal()
@@ -206,17 +206,17 @@ func (p *pods) unhold(id model.PodID) {
 	}
 }
 
-// setNoRoom notes whether the scheduler has found no node for a pod.
-func (p *pods) setNoRoom(id model.PodID, noRoom bool) {
+// setNoCapacity notes whether the scheduler has found no node for a pod.
+func (p *pods) setNoCapacity(id model.PodID, noCapacity bool) {
 	state, w := &p.states[id], p.group(id).workload
 	switch {
-	case noRoom && !state.noRoom:
-		w.noRoom++
+	case noCapacity && !state.noCapacity:
+		w.noCapacity++
 		p.workloads.watchBounds(w)
-	case !noRoom && state.noRoom:
-		w.noRoom--
+	case !noCapacity && state.noCapacity:
+		w.noCapacity--
 	}
-	state.noRoom = noRoom
+	state.noCapacity = noCapacity
 }
 
 // observe takes in what happened to a pod.
@@ -232,15 +232,15 @@ func (p *pods) observe(e model.Event) {
 		}
 		return
 	case model.PodUnschedulable:
-		p.setNoRoom(e.Pod, true)
+		p.setNoCapacity(e.Pod, true)
 	case model.PodBound:
-		p.setNoRoom(e.Pod, false)
+		p.setNoCapacity(e.Pod, false)
 	case model.PodTerminating: // it keeps its place
 		p.markChanged(e.Pod)
 		return
 	case model.PodGone:
 		p.unhold(e.Pod)
-		p.setNoRoom(e.Pod, false)
+		p.setNoCapacity(e.Pod, false)
 	}
 	if e.Kind != model.StartShown && e.Node != model.None {
 		p.nodes.filled = append(p.nodes.filled, e.Node)
@@ -248,22 +248,22 @@ func (p *pods) observe(e model.Event) {
 	p.markChanged(e.Pod)
 }
 
-// tellChanged tells of the pods that changed since the last turn, and of their groups first.
-func (p *pods) tellChanged() {
+// announceChanged tells of the pods that changed since the last cycle, and of their groups first.
+func (p *pods) announceChanged() {
 	p.checkRepairs()
 	slices.Sort(p.changed)
 	p.changed = slices.Compact(p.changed)
 	for _, id := range p.changed {
 		p.workloads.changed = append(p.workloads.changed, p.group(id).workload.id)
 	}
-	p.workloads.tellGroups()
+	p.workloads.announceGroups()
 	for _, id := range p.changed {
-		p.tellState(id)
+		p.announceState(id)
 	}
 	p.changed = p.changed[:0]
 }
 
-func (p *pods) tellState(id model.PodID) {
+func (p *pods) announceState(id model.PodID) {
 	pod, state, g := p.world.Pod(id), &p.states[id], p.group(id)
 	if isGone(pod) {
 		p.tell(engine.Event{PodGone: p.name(id)})
@@ -284,7 +284,7 @@ func (p *pods) tellState(id model.PodID) {
 	case model.PodGated:
 		out.Phase, out.HoldUntil = engine.PodGated, clock(pod.Created+p.policy.HoldFor(g.workload.class))
 		if g.workload.patience() == intake.MayBePlaced {
-			out.HoldUntil = clock(pod.Created + intake.LeadWithin)
+			out.HoldUntil = clock(pod.Created + intake.PlacedWithin)
 		}
 		if s, replacesKept := p.successors[id]; replacesKept {
 			out.AwaitsPredecessor = s.awaits
@@ -294,14 +294,14 @@ func (p *pods) tellState(id model.PodID) {
 		}
 	case model.PodPending:
 		out.Phase = engine.PodUnbound
-		if state.noRoom {
+		if state.noCapacity {
 			out.Phase = engine.PodUnschedulable
 		}
 	default:
 		out.Phase, out.Started = p.progress(id, g)
 		out.Retrying = state.retrying && out.Phase == engine.PodBound
 	}
-	p.tellPod(&out)
+	p.announcePod(&out)
 }
 
 func isGone(pod model.Pod) bool { return pod.Phase == model.PodDeleted && !pod.Terminating }

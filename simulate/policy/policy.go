@@ -131,7 +131,7 @@ func (c *clusters) Observe(e model.Event) {
 	}
 }
 
-// Answer passes a reading to the pacer that asked for it.
+// Answer passes a probe result to the pacer that asked for it.
 func (c *clusters) Answer(r model.Reading) { c.members[r.Cluster].Answer(r) }
 
 // Wants reports whether a cluster has anything left to do when all pods are Ready.

@@ -16,7 +16,7 @@ import (
 type prePulls struct {
 	*feed
 	nodes     *nodes
-	errands   *errands
+	nodePulls *nodePulls
 	workloads *workloads
 	all       []*prePull
 }
@@ -31,7 +31,7 @@ type prePull struct {
 	nodes    []model.NodeID // still to get the images, in this order
 }
 
-// start begins errands for the next nodes that lack images, some at a time as the controller does.
+// start begins nodePulls for the next nodes that lack images, some at a time as the controller does.
 func (p *prePulls) start() {
 	for _, spec := range p.world.PrePulls()[len(p.all):] {
 		p.add(spec)
@@ -43,10 +43,10 @@ func (p *prePulls) start() {
 		if len(pull.nodes) == 0 {
 			continue
 		}
-		waiting, underWay := p.errands.count(pull.group.ID)
+		waiting, underWay := p.nodePulls.count(pull.group.ID)
 		count := intake.MoreAhead(len(pull.nodes), waiting, underWay)
 		for _, node := range pull.nodes[:count] {
-			p.errands.begin(engine.Pod{Phase: engine.PodGated}, pull.group, node, pull.images) // it waits as long as it takes
+			p.nodePulls.begin(engine.Pod{Phase: engine.PodGated}, pull.group, node, pull.images) // it waits as long as it takes
 		}
 		pull.nodes = pull.nodes[count:]
 	}
@@ -78,7 +78,7 @@ func (p *prePulls) underway() bool {
 		if pull.workload == nil {
 			return false
 		}
-		return !pull.chosen || len(pull.nodes)+len(p.errands.byGroup[pull.group.ID]) > 0
+		return !pull.chosen || len(pull.nodes)+len(p.nodePulls.byGroup[pull.group.ID]) > 0
 	})
 }
 
@@ -94,7 +94,7 @@ func (p *prePulls) chooseNodes(pull *prePull) {
 	pull.chosen = true
 	runsPods := p.world.NodesWithPods(pull.workload.id)
 	lacks := func(node model.NodeID) bool {
-		return !slices.ContainsFunc(p.errands.byNode[node], func(e *errand) bool { return e.Group == pull.group.ID }) &&
+		return !slices.ContainsFunc(p.nodePulls.byNode[node], func(e *nodePull) bool { return e.Group == pull.group.ID }) &&
 			slices.ContainsFunc(pull.images, func(image model.ImageID) bool { return !p.world.Holds(node, image) })
 	}
 	var nodes []model.NodeID
@@ -106,7 +106,7 @@ func (p *prePulls) chooseNodes(pull *prePull) {
 	candidates := make([]engine.PrePullNode, len(nodes))
 	for i, id := range nodes {
 		node := p.world.Node(id)
-		candidates[i] = engine.PrePullNode{Zone: node.ZoneName, Runs: runsPods[id], Has: !lacks(id), Room: node.Room}
+		candidates[i] = engine.PrePullNode{Zone: node.ZoneName, Runs: runsPods[id], Has: !lacks(id), Capacity: node.Capacity}
 	}
 	count := pull.spec.Nodes.OfUp(len(nodes))
 	switch {

@@ -12,7 +12,7 @@ import (
 )
 
 // Once one node has pulled for a rollout, [pullfirst.Ahead] lets others pull before their pods' turn has come. Such a pull is a
-// heldDeletion without a hold. No mark says that a node has pulled: the deletion of its pod is held for one turn instead.
+// heldDeletion without a hold. No mark says that a node has pulled: the deletion of its pod is held for one cycle instead.
 
 // pullsAhead is what a rollout pulls ahead.
 type pullsAhead struct {

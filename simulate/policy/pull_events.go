@@ -21,9 +21,9 @@ func (c *controller) pullEvent(e model.Event) {
 		}
 	default:
 		if !seen.Ended {
-			c.errands.daemonPulls(e)
+			c.nodePulls.daemonPulls(e)
 		}
-		for first := range c.errands.pulling(e.Node, e.Image) {
+		for first := range c.nodePulls.pulling(e.Node, e.Image) {
 			seen.Pod = first.pod
 			break
 		}
@@ -31,7 +31,7 @@ func (c *controller) pullEvent(e model.Event) {
 	if seen.Pod == "" {
 		return
 	}
-	if seen.Ended { // a status that shows the start comes later, but may come in the same turn
+	if seen.Ended { // a status that shows the start comes later, but may come in the same cycle
 		c.pullEnds = append(c.pullEnds, seen)
 	} else {
 		c.pullNews = append(c.pullNews, engine.Event{Pull: &seen})
@@ -39,8 +39,8 @@ func (c *controller) pullEvent(e model.Event) {
 	c.signal()
 }
 
-// tellPullEnds tells of the pulls that have ended since the last turn.
-func (f *feed) tellPullEnds() {
+// announcePullEnds tells of the pulls that have ended since the last cycle.
+func (f *feed) announcePullEnds() {
 	for i := range f.pullEnds {
 		f.tell(engine.Event{Pull: &f.pullEnds[i]})
 	}

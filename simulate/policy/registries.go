@@ -45,7 +45,7 @@ type account struct {
 	engine.Account
 	registry model.RegistryID
 	// addresses are the public ones that nodes pull from. Each probe leaves from the next one. Where the registry
-	// counts pulls by address, the reading names it, as Docker Hub's does.
+	// counts pulls by address, the probe result names it, as Docker Hub's does.
 	addresses    []model.AddressID
 	namesAddress bool
 	next         int // number of the next probe
@@ -53,7 +53,7 @@ type account struct {
 	pair         bool           // a second probe follows the first at once
 	answers      []engine.Event // to the probes under way
 
-	// These are as of the last turn.
+	// These are as of the last cycle.
 	hopeless     bool // demand exceeds supply
 	headsCharged bool
 	purse        intake.Purse
@@ -205,7 +205,7 @@ func (r *registries) uses(images []model.ImageID) (out []engine.ImageUse) {
 	return out
 }
 
-// hopeless reports whether waiting brings a pod of a workload nothing, as of the last turn.
+// hopeless reports whether waiting brings a pod of a workload nothing, as of the last cycle.
 func (r *registries) hopeless(workload model.WorkloadID, revision int32) bool {
 	hopeless := func(a *account) bool { return a.hopeless }
 	if !slices.ContainsFunc(r.accounts, hopeless) {
@@ -254,7 +254,7 @@ func (r *registries) usesPullEvents() bool {
 	})
 }
 
-// probe asks a registry for a reading of an account.
+// probe asks a registry for a probe result of an account.
 func (r *registries) probe(a *account) {
 	a.probing = true
 	r.world.Probe(r.index, a.registry, a.nextAddress(), int32(slices.Index(r.accounts, a)))
@@ -347,5 +347,5 @@ func (a *account) event(r model.Reading) engine.Event {
 			o.Header.Source = fmt.Sprintf("192.0.2.%d", r.Address)
 		}
 	}
-	return engine.Event{Reading: &engine.Reading{Account: a.ID, Observation: o}}
+	return engine.Event{ProbeResult: &engine.ProbeResult{Account: a.ID, Observation: o}}
 }

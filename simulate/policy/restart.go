@@ -53,7 +53,7 @@ func (c *controller) restart() {
 	c.signal()
 }
 
-// start makes an engine and has all parts look at the world anew. It returns what the first turn tells.
+// start makes an engine and has all parts look at the world anew. It returns what the first cycle tells.
 func (c *controller) start() engine.World {
 	marks := c.pods.states
 	c.feed.reset()
@@ -69,7 +69,7 @@ func (c *controller) start() engine.World {
 	c.nodes.meet()
 	for i, pool := range c.spec.NodePools {
 		if pool.Cluster == c.cluster {
-			c.nodes.tellClaims(model.PoolID(i))
+			c.nodes.announceClaims(model.PoolID(i))
 		}
 	}
 	c.workloads.meetAgain()
@@ -86,17 +86,17 @@ func (c *controller) start() engine.World {
 	for id := range model.NodeID(len(c.nodes.names)) {
 		node := c.world.Node(id)
 		if node.Gone {
-			c.errands.forgetNode(id)
+			c.nodePulls.forgetNode(id)
 		} else if c.nodes.owns(node) {
 			c.nodeNews = append(c.nodeNews, c.nodes.status(id))
 			c.nodes.filled = append(c.nodes.filled, id)
-			c.errands.updateAll(id)
+			c.nodePulls.updateAll(id)
 		}
 	}
 	c.deletions.meetAgain()
 	c.prePulls.nodesChanged()
-	c.tellChanges()
-	c.steps.asked = asked // the next turn answers them
+	c.announceChanges()
+	c.steps.asked = asked // the next cycle answers them
 	known := *c.collected
 	c.collected = nil
 	return known

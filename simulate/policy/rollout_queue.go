@@ -11,20 +11,20 @@ import (
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
-// rolloutQueue says which held rollouts a turn looks at, like the work queue of a controller. Thousands may be under way, and most of
+// rolloutQueue says which held rollouts a cycle looks at, like the work queue of a controller. Thousands may be under way, and most of
 // them only wait for a download. It knows them by the number of their workload.
 type rolloutQueue struct {
 	due     deadline.Queue[time.Duration]
-	holding deadline.Queue[time.Duration] // those with held deletions, by when they need a turn
+	holding deadline.Queue[time.Duration] // those with held deletions, by when they need a cycle
 	touched []*heldRollout                // those whose place in holding may be out of date
 	// awaitQuota are those for which the spare quota decides whether more nodes pull ahead.
 	awaitQuota map[*heldRollout]struct{}
 }
 
-// noTurnDue is the time of a rollout that holds deletions, and needs no turn at a particular time.
-const noTurnDue = never - 1
+// noCycleDue is the time of a rollout that holds deletions, and needs no cycle at a particular time.
+const noCycleDue = never - 1
 
-// touch has the next turn look at a rollout. r may be nil. Drains are few, and every turn looks at them.
+// touch has the next cycle look at a rollout. r may be nil. Drains are few, and every cycle looks at them.
 func (d *deletions) touch(r *heldRollout) {
 	if r == nil || r.drain {
 		return
@@ -42,7 +42,7 @@ func (d *deletions) touchAll() {
 	}
 }
 
-// touchOwnerOf has the next turn look at the rollout that replaces a pod.
+// touchOwnerOf has the next cycle look at the rollout that replaces a pod.
 func (d *deletions) touchOwnerOf(id model.PodID) {
 	if len(d.rollouts) > 0 {
 		d.touch(d.rollouts[d.world.Pod(id).Workload])
@@ -61,7 +61,7 @@ func (d *deletions) setAccounts(accounts []engine.View) {
 	d.accounts = append(d.accounts[:0], accounts...)
 }
 
-// takeDue returns the rollouts that this turn looks at, sorted by workload, and then the drains.
+// takeDue returns the rollouts that this cycle looks at, sorted by workload, and then the drains.
 func (d *deletions) takeDue() (due []*heldRollout) {
 	for id, at := d.work.due.First(); at <= d.world.Now(); id, at = d.work.due.First() {
 		if r := d.rollouts[model.WorkloadID(id)]; r != nil {
@@ -90,30 +90,30 @@ func (d *deletions) requeue(r *heldRollout) {
 	}
 }
 
-// turnDueAt returns when the held deletions of a rollout need a turn: noTurnDue, or never if it has none. r may be nil.
-func (r *heldRollout) turnDueAt() time.Duration {
+// cycleDueAt returns when the held deletions of a rollout need a cycle: noCycleDue, or never if it has none. r may be nil.
+func (r *heldRollout) cycleDueAt() time.Duration {
 	switch {
 	case r == nil || r.held == 0:
 		return never
 	case r.recheckAt.IsZero():
-		return noTurnDue
+		return noCycleDue
 	}
 	return sinceStart(r.recheckAt)
 }
 
-// nextTurn returns when a turn is due for held deletions.
-func (d *deletions) nextTurn() time.Duration {
+// nextCycle returns when a cycle is due for held deletions.
+func (d *deletions) nextCycle() time.Duration {
 	for _, r := range d.work.touched {
 		r.isTouched = false
-		d.work.holding.Set(int(r.workload.id), d.rollouts[r.workload.id].turnDueAt())
+		d.work.holding.Set(int(r.workload.id), d.rollouts[r.workload.id].cycleDueAt())
 	}
 	d.work.touched = d.work.touched[:0]
 	_, next := d.work.holding.First()
 	for _, r := range d.drains {
-		next = min(next, r.turnDueAt())
+		next = min(next, r.cycleDueAt())
 	}
 	if next != never {
-		next = min(next, d.world.Now()+engine.TurnIdle)
+		next = min(next, d.world.Now()+engine.CycleIdle)
 	}
 	if len(d.reserving) > 0 {
 		next = min(next, sinceStart(d.reserving[0].goneAt.Add(pullfirst.ReplacedWithin)))

@@ -7,7 +7,7 @@ import (
 	"github.com/pullpace/pace/simulate/model"
 )
 
-// thorough is a controller whose every turn looks at all held rollouts.
+// thorough is a controller whose every cycle looks at all held rollouts.
 type thorough struct{ *controller }
 
 func (c thorough) Observe(e model.Event) {

@@ -25,7 +25,7 @@ type standInLine struct {
 	waiting []*heldDeletion // the others, the oldest first
 }
 
-// mostGated is how many stand-ins of a line the engine knows at a time. A turn releases no more than this many.
+// mostGated is how many stand-ins of a line the engine knows at a time. A cycle releases no more than this many.
 const mostGated = engine.MostWrites
 
 func (d *deletions) lineOf(h *heldDeletion) *standInLine {
@@ -55,7 +55,7 @@ func (d *deletions) queueStandIns(r *heldRollout) {
 func (d *deletions) addStandIn(h *heldDeletion) {
 	r := h.rollout
 	if r.standIns == 0 {
-		d.tellGroup(r)
+		d.announceGroup(r)
 	}
 	r.standIns++
 	h.standIn = core.PodID(standInPrefix + strconv.Itoa(int(h.pod)))
@@ -63,21 +63,21 @@ func (d *deletions) addStandIn(h *heldDeletion) {
 		h.standIn += "-" + core.PodID(d.nodes.names[h.node])
 	}
 	d.byStandIn[h.standIn] = h
-	d.tellStandIn(h)
+	d.announceStandIn(h)
 	if h.retries {
 		d.nodeNews = append(d.nodeNews, engine.Event{Override: &engine.Override{Pod: h.standIn, Now: true}})
 	}
 }
 
-func (d *deletions) tellGroup(r *heldRollout) {
+func (d *deletions) announceGroup(r *heldRollout) {
 	r.group.Images = d.workloads.uses(r.workload, r.revision)
 	r.group.Together = r.endsTogether()
 	r.group.AtOnce = max(r.group.AtOnce, d.world.DaemonsAtOnce(r.workload.id))
 	d.nodeNews = append(d.nodeNews, engine.Event{Group: new(r.group)})
 }
 
-// tellStandIn tells how far the pull for a deletion is, as the status of the pre-pull pod shows it.
-func (d *deletions) tellStandIn(h *heldDeletion) {
+// announceStandIn tells how far the pull for a deletion is, as the status of the pre-pull pod shows it.
+func (d *deletions) announceStandIn(h *heldDeletion) {
 	r := h.rollout
 	d.touch(r)
 	pod := engine.Pod{ID: h.standIn, Group: r.group.ID, Created: h.hold.Terms.Since, Node: d.nodes.names[h.node], Phase: engine.PodGated, HoldUntil: h.hold.Terms.Until}
@@ -144,7 +144,7 @@ func (d *deletions) release(h *heldDeletion, r engine.Release, decision string) 
 	h.hold.Facts.PrePull = pullfirst.Running
 	h.releasedAt = d.now()
 	if h.isAhead {
-		d.tellStandIn(h)
+		d.announceStandIn(h)
 		return d.world.PullAhead(h.pod, h.node)
 	}
 	if !h.retries {
@@ -156,7 +156,7 @@ func (d *deletions) release(h *heldDeletion, r engine.Release, decision string) 
 		h.rollout.recheckAt = d.now()
 		return d.world.Now()
 	}
-	d.tellStandIn(h)
+	d.announceStandIn(h)
 	return d.world.PullFirstOn(h.pod, h.node)
 }
 
@@ -219,15 +219,15 @@ func (d *deletions) showFailure(h *heldDeletion, image model.ImageID, failure *e
 // started takes in that a pre-pull pod has one of its images.
 func (d *deletions) started(h *heldDeletion, image model.ImageID) {
 	d.showFailure(h, image, nil)
-	d.tellStandIn(h)
+	d.announceStandIn(h)
 	d.signal()
 }
 
-// tellAgain tells a new engine of all stand-ins, and of the failures that pre-pull pods still show.
-func (d *deletions) tellAgain() {
+// announceAgain tells a new engine of all stand-ins, and of the failures that pre-pull pods still show.
+func (d *deletions) announceAgain() {
 	for _, r := range append(d.sortedRollouts(), d.drains...) {
 		if r.standIns > 0 {
-			d.tellGroup(r)
+			d.announceGroup(r)
 		}
 	}
 	for _, id := range slices.Sorted(maps.Keys(d.byPod)) {
@@ -240,6 +240,6 @@ func (d *deletions) tellAgain() {
 			f.At = d.now()
 			d.pullNews = append(d.pullNews, engine.Event{Failed: &f})
 		}
-		d.tellStandIn(h)
+		d.announceStandIn(h)
 	}
 }

@@ -22,7 +22,7 @@ type steps struct {
 	admission *admission
 	intake.Steps[model.Step]
 	groups map[model.Step]*group // of the pods that a claimed step makes
-	asked  []model.Step          // questions that the next turn answers
+	asked  []model.Step          // questions that the next cycle answers
 }
 
 type stepClaim = intake.Claim[model.Step]
@@ -32,8 +32,8 @@ func (s *steps) reset() {
 	s.groups, s.asked = map[model.Step]*group{}, nil
 }
 
-// ask takes in a question of a gate, as POST /v1/gate does. A claimed step gets the answer of the last turn, any other
-// one that of the next turn, or "wait" if that takes too long. A policy that only watches has nothing to decide.
+// ask takes in a question of a gate, as POST /v1/gate does. A claimed step gets the answer of the last cycle, any other
+// one that of the next cycle, or "wait" if that takes too long. A policy that only watches has nothing to decide.
 func (s *steps) ask(step model.Step) {
 	if !s.enforce {
 		why := s.admission.judge(s.workloads.all[step.Workload], step.Revision, 0)
@@ -46,7 +46,7 @@ func (s *steps) ask(step model.Step) {
 	}
 	s.asked = append(s.asked, step)
 	s.signal()
-	if s.turnAt > s.world.Now()+intake.FirstAnswerWithin {
+	if s.cycleAt > s.world.Now()+intake.FirstAnswerWithin {
 		s.world.AnswerStep(step, model.Answer{Why: string(core.WaitingForReading)}, intake.FirstAnswerWithin)
 	}
 }
@@ -55,8 +55,8 @@ func (s *steps) answer(c *stepClaim) {
 	s.world.AnswerStep(c.Step, model.Answer{Allow: !c.Held(), Why: string(c.Reason)}, 0)
 }
 
-// tellClaims brings all claims up to date, and claims the steps that somebody asked about.
-func (s *steps) tellClaims() {
+// announceClaims brings all claims up to date, and claims the steps that somebody asked about.
+func (s *steps) announceClaims() {
 	now := s.now()
 	for _, c := range s.Quiet(now, intake.QuestionTTL) {
 		s.End(now, c)
@@ -130,7 +130,7 @@ func (s *steps) standIn(_ time.Time, c *stepClaim, i int, existed, exists bool) 
 		return
 	}
 	if !g.known {
-		s.workloads.tellGroup(g)
+		s.workloads.announceGroup(g)
 	}
 	pod := engine.Pod{ID: id, Group: g.announced.ID, Created: c.Since, Phase: engine.PodGated, HoldUntil: c.Until}
 	if !c.Held() {
@@ -139,7 +139,7 @@ func (s *steps) standIn(_ time.Time, c *stepClaim, i int, existed, exists bool) 
 	if c.Idle {
 		pod.Phase = engine.PodUnschedulable
 	}
-	s.tellPod(&pod)
+	s.announcePod(&pod)
 }
 
 func standInName(step model.Step, i int) core.PodID {
@@ -179,7 +179,7 @@ func (s *steps) releasedAt(id model.PodID) time.Time {
 	return s.ReleaseOf(clock(pod.Created), sameRollout)
 }
 
-// answerAsked answers the questions of the last turn, and keeps why other steps wait. It returns when the first released
+// answerAsked answers the questions of the last cycle, and keeps why other steps wait. It returns when the first released
 // step has been quiet for too long.
 func (s *steps) answerAsked(d engine.Decision) (next time.Duration) {
 	next = never

@@ -49,7 +49,7 @@ const (
 
 // TestGatesWaitForTheBudget has numbers that were worked out by hand. There are 4 pods at weight 10, 20 at 50 and 40 at
 // the end, each on a node without the image. So the steps need 4, 16 and 20 units, and 24 are free at first. The first
-// gate asks when the image is set, and the next turn answers 50 ms later. The second asks after ten seconds of starting
+// gate asks when the image is set, and the next cycle answers 50 ms later. The second asks after ten seconds of starting
 // and the pause. The third asks ten seconds after that, when 24 - 4 - 16 = 4 units are left. At 730.1 s, ten minutes
 // after the sixteen were charged, 24 are free again. The next question comes at 140.15 s + 30 * 20 s.
 func TestGatesWaitForTheBudget(t *testing.T) {
@@ -131,7 +131,7 @@ func TestWhenGatesAreOpen(t *testing.T) {
 }
 
 // TestPodsOfARolloutAreNotHeldTwice: no pod of a Rollout waits for the limit. Those that a step pays for get no gate, and
-// are marked with the time of its release. The others have the gate only for the turn that chooses their node.
+// are marked with the time of its release. The others have the gate only for the cycle that chooses their node.
 func TestPodsOfARolloutAreNotHeldTwice(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {

@@ -54,7 +54,7 @@ func (d *deletions) chooseAmong(r *heldRollout, id model.PodID, move pullfirst.M
 	drained := d.world.Node(d.world.Pod(id).Node)
 	for _, t := range all {
 		node := d.world.Node(t.Node)
-		if node.Room <= promised[t.Node] || rules.OncePerNode && planned[t.Node] > 0 || mayStay && isBlocked(t.Node) || !qualifies(t.Node) {
+		if node.Capacity <= promised[t.Node] || rules.OncePerNode && planned[t.Node] > 0 || mayStay && isBlocked(t.Node) || !qualifies(t.Node) {
 			continue
 		}
 		nodes = append(nodes, t.Node)
@@ -62,7 +62,7 @@ func (d *deletions) chooseAmong(r *heldRollout, id model.PodID, move pullfirst.M
 			Has:      !lacksImages(t.Node) || planned[t.Node] > 0 || r.aheadPullOn(t.Node) != nil,
 			Siblings: t.Siblings + planned[t.Node],
 			Newer:    pullfirst.Succeeds(createdAt(node), createdAt(drained)),
-			Room:     node.Room - promised[t.Node],
+			Capacity: node.Capacity - promised[t.Node],
 		})
 	}
 	move.Spreads = rules.EvenlySpread

@@ -24,8 +24,8 @@ type workloads struct {
 	all        []*workload // by number in the world; nil: another cluster has it
 	groups     []*group
 	groupsByID map[core.GroupID]*group
-	changed    []model.WorkloadID // since the last turn
-	// mayRestore are the workloads whose maxUnavailable may be due back, sorted by number. Most turns have none.
+	changed    []model.WorkloadID // since the last cycle
+	// mayRestore are the workloads whose maxUnavailable may be due back, sorted by number. Most cycles have none.
 	mayRestore []*workload
 }
 
@@ -43,7 +43,7 @@ type workload struct {
 	// ownBoundsAt is when the rollout under way gets its maxUnavailable back, because nothing holds its pods; 0: not planned.
 	ownBoundsAt time.Duration
 	keepsOld    bool          // its maxUnavailable is 0 now
-	noRoom      int           // how many of its pods fit on no node
+	noCapacity  int           // how many of its pods fit on no node
 	progressAt  time.Duration // when something last happened to one of its pods
 	groups      []int         // indices, the oldest first
 }
@@ -117,7 +117,7 @@ func (l *workloads) meet() {
 func (l *workloads) meetAgain() {
 	for _, w := range l.all {
 		if w != nil {
-			w.groups, w.noRoom = nil, 0
+			w.groups, w.noCapacity = nil, 0
 			for _, r := range w.Revisions {
 				r.Served = l.world.Ready(w.id, r.Template)
 			}
@@ -193,12 +193,12 @@ func (l *workloads) restoreBounds() (next time.Duration) {
 		w.ownBoundsAt = 0
 		l.restore(w)
 	}
-	l.mayRestore = slices.DeleteFunc(l.mayRestore, func(w *workload) bool { return w.ownBoundsAt == 0 && w.noRoom == 0 })
+	l.mayRestore = slices.DeleteFunc(l.mayRestore, func(w *workload) bool { return w.ownBoundsAt == 0 && w.noCapacity == 0 })
 	return next
 }
 
-// restoreForRoom gives rollouts back their own maxUnavailable if their held pods lack only room.
-func (l *workloads) restoreForRoom(holds []engine.Hold) {
+// restoreForCapacity gives rollouts back their own maxUnavailable if their held pods lack only capacity.
+func (l *workloads) restoreForCapacity(holds []engine.Hold) {
 	for i := range holds {
 		if !holds[i].Rest {
 			continue
@@ -211,7 +211,7 @@ func (l *workloads) restoreForRoom(holds []engine.Hold) {
 	}
 }
 
-// watchBounds has restoreBounds look at a workload. Call it when ownBoundsAt is set or noRoom rises.
+// watchBounds has restoreBounds look at a workload. Call it when ownBoundsAt is set or noCapacity rises.
 func (l *workloads) watchBounds(w *workload) {
 	i, found := slices.BinarySearchFunc(l.mayRestore, w, func(a, b *workload) int { return cmp.Compare(a.id, b.id) })
 	if !found {
@@ -223,7 +223,7 @@ func (l *workloads) watchBounds(w *workload) {
 // it, for example with required anti-affinity and a pod on each node.
 func (l *workloads) restoreAt(w *workload) time.Duration {
 	due := cmp.Or(w.ownBoundsAt, never)
-	if w.keepsOld && w.noRoom > 0 && !slices.ContainsFunc(w.groups, func(i int) bool { return l.groups[i].held > 0 }) {
+	if w.keepsOld && w.noCapacity > 0 && !slices.ContainsFunc(w.groups, func(i int) bool { return l.groups[i].held > 0 }) {
 		due = min(due, w.progressAt+intake.RolloutQuietTime)
 	}
 	return due
@@ -297,39 +297,39 @@ func (l *workloads) uses(w *workload, revision int32) []engine.ImageUse {
 	return uses
 }
 
-// daemonSetChanged reports whether a DaemonSet has changed since the last turn.
+// daemonSetChanged reports whether a DaemonSet has changed since the last cycle.
 func (l *workloads) daemonSetChanged() bool {
 	return slices.ContainsFunc(l.changed, func(id model.WorkloadID) bool { return l.all[id].spec.Kind == scenario.DaemonSet })
 }
 
-// tellGroups tells of the groups whose workload or room has changed.
-func (l *workloads) tellGroups() {
+// announceGroups tells of the groups whose workload or capacity has changed.
+func (l *workloads) announceGroups() {
 	slices.Sort(l.changed)
 	for _, id := range slices.Compact(l.changed) {
 		l.observe(l.all[id])
 		for _, i := range l.all[id].groups {
 			if l.groups[i].pods > 0 {
-				l.tellGroup(l.groups[i])
+				l.announceGroup(l.groups[i])
 			}
 		}
 	}
 	l.changed = l.changed[:0]
-	if !l.nodes.roomChanged {
+	if !l.nodes.capacityChanged {
 		return
 	}
-	l.nodes.roomChanged = false
+	l.nodes.capacityChanged = false
 	for _, g := range l.groups {
-		if g.known && g.announced.Room != g.workload.pool.room {
-			l.tellGroup(g)
+		if g.known && g.announced.Capacity != g.workload.pool.capacity {
+			l.announceGroup(g)
 		}
 	}
 }
 
-// tellGroup tells of a group, unless the engine knows it as it is.
-func (l *workloads) tellGroup(g *group) {
+// announceGroup tells of a group, unless the engine knows it as it is.
+func (l *workloads) announceGroup(g *group) {
 	w, next := g.workload, g.announced
 	more, earlier := w.Ahead(w.revision(g.revision), g.lane)
-	next.More, next.Back, next.Room = more, nil, w.pool.room
+	next.More, next.Back, next.Capacity = more, nil, w.pool.capacity
 	hasReplicaSets := w.spec.Kind == scenario.Deployment || w.spec.Kind == scenario.Rollout
 	next.RollsOut = hasReplicaSets && w.RollsOut(w.revision(g.revision))
 	next.Owner.Superseded = next.Owner.Ordered && g.revision != l.world.Workload(w.id).Revision && l.pullFirstOf(w.spec) != v1alpha1.PullFirstNever
@@ -343,9 +343,9 @@ func (l *workloads) tellGroup(g *group) {
 }
 
 // sameOutlook reports whether nothing has changed in a group that can change: its pods to come, the images of a
-// rollback, its room, and whether it rolls out or is superseded.
+// rollback, its capacity, and whether it rolls out or is superseded.
 func sameOutlook(a, b engine.Group) bool {
-	return a.More == b.More && len(a.Back) == len(b.Back) && a.Room == b.Room && a.Owner == b.Owner && a.RollsOut == b.RollsOut
+	return a.More == b.More && len(a.Back) == len(b.Back) && a.Capacity == b.Capacity && a.Owner == b.Owner && a.RollsOut == b.RollsOut
 }
 
 // forgetEmpty tells that a group is gone if it has no pods left.

@@ -48,12 +48,12 @@ func TestEachCommandHasAFileOfItsName(t *testing.T) {
 		}
 		owner := commandOf(file) + ".go"
 		if !slices.Contains(paths, "../../plugin/"+owner) || !slices.Contains(commandsIn(t, owner), commandOf(file)) {
-			t.Errorf("plugin/%s is named after no command: move it to a package under plugin/internal", file)
+			t.Errorf("plugin/%s is named after no command: move it to a package below plugin", file)
 		}
 	}
 }
 
-func TestCommandsShareOnlyInternalPackages(t *testing.T) {
+func TestCommandsShareOnlyPackages(t *testing.T) {
 	t.Parallel()
 	// `rollout` runs these two as steps: it pre-pulls before a StatefulSet changes, and expedites at the press of a key.
 	runs := map[string][]string{"rollout": {"prepull", "expedite"}}
@@ -68,7 +68,7 @@ func TestCommandsShareOnlyInternalPackages(t *testing.T) {
 		for used, name := range uses[user] {
 			isShared := strings.Contains(used, "/") || used == "env.go"
 			if !isShared && commandOf(used) != commandOf(user) && !slices.Contains(runs[commandOf(user)], commandOf(used)) {
-				t.Errorf("plugin/%s uses %s of %s: move that to a package under plugin/internal", user, name, used)
+				t.Errorf("plugin/%s uses %s of %s: move that to a package below plugin", user, name, used)
 			}
 		}
 	}

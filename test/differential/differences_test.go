@@ -83,7 +83,7 @@ func differencesInEvents() []difference {
 		reason: "The simulator tells the capacity for each group of a pool that grows. The tracker tells it only while a pod of the group has no node.",
 		fields: []string{"Group.Room"},
 		when: func(m mismatch, c *cluster) bool {
-			return m.tracked.(*engine.Room) == nil && !c.hasPodWithoutNode(m.subject)
+			return m.tracked.(*engine.Capacity) == nil && !c.hasPodWithoutNode(m.subject)
 		},
 	}, {
 		name: "name of a pool",

@@ -152,8 +152,8 @@ func TestAWrongTranslationIsFound(t *testing.T) {
 		},
 		"no node is on its way": {
 			distort: func(e *engine.Event) {
-				if e.Group != nil && e.Group.Room != nil {
-					e.Group.Room.Coming = 0
+				if e.Group != nil && e.Group.Capacity != nil {
+					e.Group.Capacity.Coming = 0
 				}
 			},
 			inScaleUp: true,

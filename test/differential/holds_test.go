@@ -197,7 +197,7 @@ func (p *watchedHolds) carryOut(h *watchedHold, held deletions.Result, events []
 		p.findings.met[string(change.Mark.State)+change.Mark.Reason]++
 		gate.Keep(h.kept.object, change.Mark, change.Until, "")
 		if change.Mark.State == v1alpha1.DeletionReleased {
-			gate.LetDelete(h.kept.object, change.Mark)
+			gate.AllowDeletion(h.kept.object, change.Mark)
 			h.releasedAt = cmp.Or(h.releasedAt, p.world.Now())
 		} else {
 			h.releasedAt = 0
@@ -223,10 +223,10 @@ func (p *watchedHolds) createPrePull(h *watchedHold) {
 	}
 	now := clock(p.world.Now())
 	release := engine.Release{Group: h.tracked.Group, Count: 1, Pods: []core.PodID{h.tracked.ID}}
-	for _, standIn := range p.cluster.tracker.Choosing(engine.Decision{}, nil)(release) {
+	for _, standIn := range p.cluster.tracker.PodChooser(engine.Decision{}, nil)(release) {
 		h.prePull = inspect.PrePullPod(standIn, v1alpha1.ReleaseMark{Time: now})
 		h.prePull.UID = types.UID(h.prePull.Name)
-		p.cluster.tracker.PullsFirstAs(now, h.tracked.ID, h.prePull)
+		p.cluster.tracker.PrePullCreated(now, h.tracked.ID, h.prePull)
 	}
 	h.tracked = engine.Pod{}
 }

@@ -22,8 +22,8 @@ type pod struct {
 	containers    []containerState
 	reached       int // the last container for which the kubelet has begun a pull
 	unschedulable bool
-	release       *gate.Letting // booked, and not written yet
-	changed       bool          // since the watch last showed it
+	release       *gate.ReleaseOptions // booked, and not written yet
+	changed       bool                 // since the watch last showed it
 
 	pullEnded map[string]bool // by image: the kubelet's last Event is Pulled
 }
@@ -50,7 +50,7 @@ func newPod(w *model.World, id model.PodID) *pod {
 
 // book remembers a release. Its write may have to wait for others.
 func (p *pod) book(now time.Time, r engine.Release) {
-	p.release = &gate.Letting{Mark: v1alpha1.ReleaseMark{Time: now, Reason: string(r.Reason), Unpacked: r.Unpacked}, First: r.Node != "", Node: string(r.Node), Only: r.Only}
+	p.release = &gate.ReleaseOptions{Mark: v1alpha1.ReleaseMark{Time: now, Reason: string(r.Reason), Unpacked: r.Unpacked}, First: r.Node != "", Node: string(r.Node), Nominate: r.Nominate}
 	if r.Node != "" {
 		p.release.Hostnames = []string{string(r.Node)}
 	}

@@ -42,7 +42,7 @@ func noteSituations(met map[string]int, call engine.Record, d *engine.Decision) 
 		met[string(e.Evicting.Reason)]++
 	case e.Group != nil:
 		met[string(e.Group.Lane)]++
-		note("size of new nodes not known", e.Group.Room != nil && e.Group.Room.PerNode == 0)
+		note("size of new nodes not known", e.Group.Capacity != nil && e.Group.Capacity.PerNode == 0)
 		note("priority", e.Group.Priority != 0)
 		note("skew over zones", e.Group.Follow != nil && e.Group.Follow.EachZone)
 	case e.Node != nil:

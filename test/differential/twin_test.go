@@ -78,10 +78,10 @@ func (t *twin) observe(now time.Time, event engine.Event) {
 		t.distort(&event)
 	}
 	switch {
-	case event.Released != nil, event.Evicting != nil, event.Reading != nil && now.Before(clock(0)): // not part of the next turn
+	case event.Released != nil, event.Evicting != nil, event.ProbeResult != nil && now.Before(clock(0)): // not part of the next turn
 		t.engine.Observe(now, event)
 		return
-	case event.Reading != nil, event.Shape != nil, event.Abilities != nil, event.NotEvicted != nil, isOfPrePull(event):
+	case event.ProbeResult != nil, event.Shape != nil, event.Abilities != nil, event.NotEvicted != nil, isOfPrePull(event):
 		t.shared = append(t.shared, event)
 		return
 	case event.Pool != nil: // see collect

@@ -53,6 +53,6 @@ func (w *World) head(r *registry) quota.Observation {
 func (w *World) recordProbe(r *registry, answers ...quota.Observation) {
 	r.probing = false
 	for _, obs := range answers {
-		w.observe(engine.Event{Reading: &engine.Reading{Account: r.account.ID, Observation: obs}})
+		w.observe(engine.Event{ProbeResult: &engine.ProbeResult{Account: r.account.ID, Observation: obs}})
 	}
 }

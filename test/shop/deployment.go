@@ -75,7 +75,7 @@ func Remembers(text string) func(*appsv1.Deployment) {
 // HeldDeployment returns a Deployment as it is while the pods of its first revision wait.
 func HeldDeployment(edit ...func(*appsv1.Deployment)) *appsv1.Deployment {
 	d := Deployment()
-	gate.Impose(d, true, nil)
+	gate.Override(d, true, nil)
 	for _, e := range edit {
 		e(d)
 	}
@@ -116,7 +116,7 @@ const (
 // PausedDeployment returns a Deployment whose rollout waits until the limit allows its first pod.
 func PausedDeployment(edit ...func(*appsv1.Deployment)) *appsv1.Deployment {
 	d := Deployment()
-	gate.Impose(d, false, nil)
+	gate.Override(d, false, nil)
 	gate.Pause(d, Start.Add(24*time.Hour))
 	for _, e := range edit {
 		e(d)

@@ -56,7 +56,7 @@ func TestKarpenterPlansTheSameNodesForAReleasedPod(t *testing.T) {
 		"a heavy preference":                {corev1.Affinity{NodeAffinity: prefers(map[string]int32{"a": 100}), PodAntiAffinity: apart}, []string{"[a]", "[a]"}},
 		"only the second preference fits":   {corev1.Affinity{NodeAffinity: prefers(map[string]int32{"c": 50, "b": 1})}, []string{"[b]"}},
 	} {
-		for release, letting := range map[string]gate.Letting{ // the forms that the controller writes
+		for release, letting := range map[string]gate.ReleaseOptions{ // the forms that the controller writes
 			"no node":        {},
 			"equal nodes":    {Hostnames: []string{"n1", "n2"}},
 			"a first choice": {Hostnames: []string{"n1", "n2"}, First: true},

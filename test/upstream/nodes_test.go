@@ -104,7 +104,7 @@ func TestAReleasedPodGetsItsNode(t *testing.T) {
 	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web-1"}, Status: corev1.PodStatus{Phase: corev1.PodPending, Conditions: []corev1.PodCondition{
 		{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: corev1.PodReasonUnschedulable}}}}
 	gate.Hold(pod, clock.Now(), time.Hour)
-	gate.Release(pod, gate.Letting{Hostnames: []string{"a", "b"}, First: true, Node: "a", Only: true})
+	gate.Release(pod, gate.ReleaseOptions{Hostnames: []string{"a", "b"}, First: true, Node: "a", Nominate: true})
 	if err := provisioner.Validate(t.Context(), pod); err != nil || !podutils.IsProvisionable(pod) {
 		t.Errorf("Karpenter makes no node for the pod: %v", err)
 	}

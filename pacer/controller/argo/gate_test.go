@@ -75,7 +75,7 @@ func mustBeAnswer(t testing.TB, w *httptest.ResponseRecorder) Answer {
 
 const goodQuestion = `{"namespace":"shop","rollout":"web","uid":"r1","hash":"v2","step":"0"}`
 
-// answerSoon answers the question about a step as soon as it comes, as a turn would.
+// answerSoon answers the question about a step as soon as it comes, as a cycle would.
 func answerSoon(g *Gate, s workload.Step, a Answer) {
 	g.questions.wake = func() { g.questions.Answer(s, a) }
 }
@@ -331,7 +331,7 @@ func TestTheAnswersWhileItStops(t *testing.T) {
 	t.Parallel()
 	g := makeGate(t, true, shop.Run("0", "Running", ""))
 	asked := make(chan struct{})
-	g.questions.wake = func() { close(asked) } // no turn answers, so the caller waits
+	g.questions.wake = func() { close(asked) } // no cycle answers, so the caller waits
 	address, cancel, ended := serve(t, g)
 	// Without keep-alive: the server would wait for connections that were opened and not used.
 	one := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}

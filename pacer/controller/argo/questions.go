@@ -15,11 +15,11 @@ import (
 	"github.com/pullpace/pace/pacer/kube/workload"
 )
 
-// Questions are the steps that callers asked about. The gate adds them, and the turn answers them. Questions are safe
+// Questions are the steps that callers asked about. The gate adds them, and the cycle answers them. Questions are safe
 // for concurrent use.
 type Questions struct {
 	clock   clock.PassiveClock
-	wake    func()      // tells the turn that there is a new question
+	wake    func()      // tells the cycle that there is a new question
 	leading atomic.Bool // this replica takes turns
 
 	mu     sync.Mutex
@@ -99,7 +99,7 @@ type Waiter struct {
 func (q *Questions) Pending(now time.Time) (live []Waiter, lost []workload.Step) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	// Each name is built once, because sorting 1,000 steps compares about 10,000 pairs in every turn.
+	// Each name is built once, because sorting 1,000 steps compares about 10,000 pairs in every cycle.
 	type named struct {
 		waiter Waiter
 		name   string

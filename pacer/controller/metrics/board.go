@@ -14,7 +14,7 @@ import (
 	"github.com/pullpace/pace/pacer/kube/tracking"
 )
 
-// board is the collector of the metrics that each turn replaces as a whole. A scrape never sees parts of two turns.
+// board is the collector of the metrics that each cycle replaces as a whole. A scrape never sees parts of two cycles.
 type board struct {
 	accountLimitUnits          series
 	accountRemainingUnits      series
@@ -137,10 +137,10 @@ func (b *board) declare(kind prometheus.ValueType, name, help string, labels []s
 	return series{desc: desc, kind: kind}
 }
 
-// snapshot is what one turn knew. It does not change once the board shows it.
+// snapshot is what one cycle knew. It does not change once the board shows it.
 type snapshot struct {
 	samples []prometheus.Metric
-	// Workloads are ranked when Prometheus scrapes, because turns are far more frequent than scrapes.
+	// Workloads are ranked when Prometheus scrapes, because cycles are far more frequent than scrapes.
 	held     []heldGroup
 	used     []usedUnits
 	scaleUps []engine.ScaleUp
@@ -171,41 +171,41 @@ func (b *board) Collect(out chan<- prometheus.Metric) {
 	b.collectScaleUps(out, shown.scaleUps)
 }
 
-// Turn is what a turn knew.
-type Turn struct {
+// Cycle is what a cycle knew.
+type Cycle struct {
 	Decision  engine.Decision
 	State     engine.State
 	Tracker   *tracking.Tracker
 	Deletions deletions.Result
 	// Shadows is what was counted for policies that only watch. WouldHold counts the pods that they would hold now.
-	Shadows   shadow.Record
-	WouldHold map[core.Reason]int
-	Risks     map[string][]engine.Risk // the workloads at risk, by PullBudget
-	Crowded   int                      // how many workloads stand on fewer nodes than without Pace
+	Shadows      shadow.Record
+	WouldHold    map[core.Reason]int
+	Risks        map[string][]engine.Risk // the workloads at risk, by PullBudget
+	Concentrated int                      // how many workloads stand on fewer nodes than without Pace
 }
 
-// Show replaces what the board shows by what a turn knew.
-func (m *Metrics) Show(t Turn) {
-	m.heldNodes.Set(float64(t.Tracker.WornNodes()))
+// Show replaces what the board shows by what a cycle knew.
+func (m *Metrics) Show(cy Cycle) {
+	m.heldNodes.Set(float64(cy.Tracker.TaintedNodes()))
 	b := m.board
-	next := &snapshot{scaleUps: t.State.ScaleUps}
-	for _, a := range t.Decision.Accounts {
+	next := &snapshot{scaleUps: cy.State.ScaleUps}
+	for _, a := range cy.Decision.Accounts {
 		m.throttledPulls.WithLabelValues(string(a.Account)) // it begins with 0, so that the first 429 shows as a rise
 		b.account(next, a)
 	}
-	b.spent(next, t.State)
-	b.holds(next, t.Decision, t.Tracker)
-	b.deletions(next, t.Deletions)
+	b.spent(next, cy.State)
+	b.holds(next, cy.Decision, cy.Tracker)
+	b.deletions(next, cy.Deletions)
 	unpaced := 0
-	for _, pods := range t.Tracker.Unpaced() {
+	for _, pods := range cy.Tracker.Unpaced() {
 		unpaced += pods
 	}
 	next.add(b.unpacedPods, float64(unpaced))
-	slipped := t.Tracker.Slipped()
-	for _, policy := range t.Tracker.Policies() {
+	slipped := cy.Tracker.Slipped()
+	for _, policy := range cy.Tracker.Policies() {
 		next.add(b.slippedPods, float64(slipped[policy]), policy)
 	}
-	for policy, tally := range t.Shadows {
+	for policy, tally := range cy.Shadows {
 		next.add(b.shadowPods, float64(tally.Total.Pods), policy)
 		next.add(b.shadowRollouts, float64(tally.Total.Rollouts), policy)
 		next.add(b.shadowHeldForNothing, float64(tally.Total.Nothing), policy)
@@ -213,11 +213,11 @@ func (m *Metrics) Show(t Turn) {
 		next.add(b.shadowSavedPulls, float64(tally.Total.Saved), policy)
 		next.add(b.shadowPaged, float64(tally.Total.Paged), policy)
 	}
-	for reason, n := range t.WouldHold {
+	for reason, n := range cy.WouldHold {
 		next.add(b.shadowHeldPods, float64(n), string(reason))
 	}
-	next.add(b.crowdedWorkloads, float64(t.Crowded))
-	for budget, risks := range t.Risks {
+	next.add(b.crowdedWorkloads, float64(cy.Concentrated))
+	for budget, risks := range cy.Risks {
 		next.add(b.workloadsAtRisk, float64(len(risks)), budget)
 	}
 	b.shown.Store(next)

@@ -1,4 +1,4 @@
-// Package metrics tells Prometheus what the controller does and what its last turn knew.
+// Package metrics tells Prometheus what the controller does and what its last cycle knew.
 //
 // What it does not do: it decides nothing, and it names only so many workloads, to bound the number of series.
 package metrics
@@ -31,12 +31,12 @@ type Metrics struct {
 	ReleaseRefused prometheus.Counter
 	Evictions      *prometheus.CounterVec // by reason
 	EvictionErrors prometheus.Counter
-	TurnErrors     prometheus.Counter
+	CycleErrors    prometheus.Counter
 	NodeHolds      prometheus.Counter
 	NodeHoldErrors prometheus.Counter
 
 	// Methods update these metrics, because their labels or values have to be derived.
-	turnDuration       prometheus.Histogram
+	cycleDuration      prometheus.Histogram
 	admissions         *prometheus.CounterVec // by answer
 	probes             *prometheus.CounterVec // by account and outcome
 	throttledPulls     *prometheus.CounterVec // by account
@@ -48,7 +48,7 @@ type Metrics struct {
 	shadowDeletions    *prometheus.CounterVec // by risk
 	heldNodes          prometheus.Gauge
 	suspensions        prometheus.Gauge
-	lastTurnTime       prometheus.Gauge
+	lastCycleTime      prometheus.Gauge
 	lostImages         *prometheus.GaugeVec // by budget
 	// These two are vectors without labels, so that they are absent on replicas that do not test the gate.
 	gateActive       *prometheus.GaugeVec
@@ -87,22 +87,22 @@ func New(r prometheus.Registerer) *Metrics {
 		ReleaseRefused:     counter("release_refused_total", "Releases that the API server or a policy engine rejected. Alert on this metric."),
 		Evictions:          counterVec("evictions_total", "Pods that Pace evicted, by the reason of their Event. None of them had run.", "reason"),
 		EvictionErrors:     counter("eviction_errors_total", "Evictions that failed or that the API server rejected, for example because of a PodDisruptionBudget."),
-		TurnErrors:         counter("turn_errors_total", "Reconciles that did not complete."),
+		CycleErrors:        counter("turn_errors_total", "Reconciles that did not complete."),
 		NodeHolds:          counter("node_holds_total", "New nodes that Pace tainted so that they wait for quota."),
 		NodeHoldErrors:     counter("node_hold_errors_total", "New nodes that Pace failed to taint, and that started without being paced."),
 		deniedDeletions:    counterVec("deletions_denied_total", "Requests to delete or evict a Ready pod that Pace denied, by the risk to the replacement's pull. A controller repeats its request.", "risk"),
 		shadowDeletions:    counterVec("deletions_would_hold_total", "Deletions that Pace would have held in Enforce mode, by the risk to the replacement's pull.", "risk"),
 		heldNodes:          gauge("held_nodes", "New nodes that Pace keeps tainted until there is quota for their images."),
 		suspensions:        gauge("hold_suspensions", "Namespaces in which Pace holds nothing because the API server rejected a release. Suspended node holds count as one."),
-		lastTurnTime:       gauge("last_turn_timestamp_seconds", "When the last reconcile completed."),
+		lastCycleTime:      gauge("last_turn_timestamp_seconds", "When the last reconcile completed."),
 		lostImages:         gaugeVec("lost_images", "Running images that can no longer be pulled, by PullBudget.", "budget"),
 		gateActive:         gaugeVec("gate_active", "Whether the admission webhook gated the last dry-run pod: 1 or 0."),
 		gateProofSeconds:   gaugeVec("gate_proof_seconds", "How long the API server took to admit the last dry-run pod, including the webhook."),
-		turnDuration: registered.NewHistogram(prometheus.HistogramOpts{
+		cycleDuration: registered.NewHistogram(prometheus.HistogramOpts{
 			Namespace: namespace,
 			Name:      "turn_duration_seconds",
 			Help:      "The duration of completed reconciles.",
-			// A turn of a large cluster should take less than a second, so there are most buckets below that.
+			// A cycle of a large cluster should take less than a second, so there are most buckets below that.
 			Buckets: []float64{0.001, 0.005, 0.025, 0.05, 0.1, 0.25, 0.5, 0.75, 1, 2.5, 5, 10, 30},
 		}),
 		board: newBoard(),
@@ -197,10 +197,10 @@ func (m *Metrics) Proved(a proof.Answer) {
 	m.gateProofSeconds.WithLabelValues().Set(a.Took.Seconds())
 }
 
-// TurnDone notes a completed turn.
-func (m *Metrics) TurnDone(now time.Time, took time.Duration) {
-	m.turnDuration.Observe(took.Seconds())
-	m.lastTurnTime.Set(seconds(now))
+// CycleDone notes a completed cycle.
+func (m *Metrics) CycleDone(now time.Time, took time.Duration) {
+	m.cycleDuration.Observe(took.Seconds())
+	m.lastCycleTime.Set(seconds(now))
 }
 
 func seconds(t time.Time) float64 { return float64(t.UnixMilli()) / 1000 }

@@ -34,7 +34,7 @@ func TestSeriesThatNameWorkloadsAreBounded(t *testing.T) {
 		}
 		state.Accounts = append(state.Accounts, s)
 	}
-	m.Show(Turn{State: state, Tracker: tracking.NewTracker()})
+	m.Show(Cycle{State: state, Tracker: tracking.NewTracker()})
 	naming, others, sum := 0, 0, 0.0
 	for series, value := range shop.Scrape(registry) {
 		if !strings.HasPrefix(series, "pullpace_account_window_used_units") {

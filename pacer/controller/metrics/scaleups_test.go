@@ -14,9 +14,9 @@ import (
 	"github.com/pullpace/pace/test/shop"
 )
 
-// scrapeScaleUps shows a turn with these records, and returns the series about scale-ups.
+// scrapeScaleUps shows a cycle with these records, and returns the series about scale-ups.
 func scrapeScaleUps(m *Metrics, registry *prometheus.Registry, records ...engine.ScaleUp) map[string]float64 {
-	m.Show(Turn{State: engine.State{ScaleUps: records}, Tracker: tracking.NewTracker()})
+	m.Show(Cycle{State: engine.State{ScaleUps: records}, Tracker: tracking.NewTracker()})
 	series := shop.Scrape(registry)
 	maps.DeleteFunc(series, func(name string, _ float64) bool { return !strings.HasPrefix(name, "pullpace_scale_up_") })
 	return series

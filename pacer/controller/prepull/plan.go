@@ -187,7 +187,7 @@ func (p *plan) choose(places []estimate.Place, running, chosen map[string]bool, 
 	places = slices.DeleteFunc(places, func(place estimate.Place) bool { return place.Barred })
 	nodes := make([]engine.PrePullNode, len(places))
 	for i, place := range places {
-		nodes[i] = engine.PrePullNode{Zone: place.Zone, Runs: running[place.Node], Has: place.Has || chosen[place.Node], Room: place.Takes}
+		nodes[i] = engine.PrePullNode{Zone: place.Zone, Runs: running[place.Node], Has: place.Has || chosen[place.Node], Capacity: place.Takes}
 	}
 	for _, i := range engine.ChoosePrePullNodes(nodes, count) {
 		p.nodes = append(p.nodes, places[i])

@@ -112,13 +112,13 @@ func existsSince(pod *corev1.Pod, c corev1.ContainerStatus) time.Time {
 const (
 	// renewBefore is how long before the end of its hold a pod is replaced. It must not start because its hold expired.
 	renewBefore = time.Hour
-	// giveUpAfter is how long a released pod may find no room on its node, or have ended without its images, before
+	// giveUpAfter is how long a released pod may find no capacity on its node, or have ended without its images, before
 	// it is replaced.
 	giveUpAfter = time.Minute
 )
 
 // stale reports whether a pod must be deleted, and replaced if its node still lacks images: its images are not those of
-// the plan any more, its hold ends soon, it found no room, or it ended without its images.
+// the plan any more, its hold ends soon, it found no capacity, or it ended without its images.
 func (p *plan) stale(prePull *v1alpha1.PrePull, pod *corev1.Pod, now time.Time) bool {
 	if pod.Name != p.podName(prePull, inspect.TargetOf(pod)) {
 		return true

@@ -227,7 +227,7 @@ func (p *Puller) bring(ctx context.Context, prePull *v1alpha1.PrePull, plan *pla
 	}
 	more := intake.MoreAhead(len(lacking), int(out.Waiting), int(out.Pulling+out.Failing))
 	if more > 0 {
-		if more = min(more, p.roomIn(ctx, prePull.Namespace)); more == 0 && out.Waiting+out.Pulling == 0 {
+		if more = min(more, p.capacityIn(ctx, prePull.Namespace)); more == 0 && out.Waiting+out.Pulling == 0 {
 			out.noteRefusal(errFull)
 		}
 	}
@@ -243,24 +243,24 @@ func (p *Puller) bring(ctx context.Context, prePull *v1alpha1.PrePull, plan *pla
 
 var errFull = errors.New("a ResourceQuota in the namespace allows no more pods")
 
-// roomIn returns how many more pods may bring images in a namespace. They get half of what its quotas leave, so a
-// release still finds room while they wait.
-func (p *Puller) roomIn(ctx context.Context, namespace string) int {
-	room := math.MaxInt
+// capacityIn returns how many more pods may bring images in a namespace. They get half of what its quotas leave, so a
+// release still finds capacity while they wait.
+func (p *Puller) capacityIn(ctx context.Context, namespace string) int {
+	capacity := math.MaxInt
 	var quotas corev1.ResourceQuotaList
 	if err := p.Live.List(ctx, &quotas, client.InNamespace(namespace)); err != nil {
 		log.FromContext(ctx).V(1).Info("ResourceQuotas not listed", "namespace", namespace, "cause", err.Error())
-		return room // if a quota is full, the API server refuses the pods
+		return capacity // if a quota is full, the API server refuses the pods
 	}
 	for _, quota := range quotas.Items {
 		for _, name := range []corev1.ResourceName{corev1.ResourcePods, "count/pods"} {
 			if hard, counted := quota.Status.Hard[name]; counted {
 				used := quota.Status.Used[name]
-				room = min(room, int(hard.Value()-used.Value())/2)
+				capacity = min(capacity, int(hard.Value()-used.Value())/2)
 			}
 		}
 	}
-	return max(room, 0)
+	return max(capacity, 0)
 }
 
 func (p *Puller) remove(ctx context.Context, pod *corev1.Pod) error {

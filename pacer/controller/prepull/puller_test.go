@@ -63,7 +63,7 @@ func makeWorld(t *testing.T, objects ...client.Object) *world {
 	return w
 }
 
-// node returns a ready node with room for ten pods.
+// node returns a ready node with capacity for ten pods.
 func node(name string, edit ...func(*corev1.Node)) *corev1.Node {
 	n := shop.Node(name)
 	n.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue}}
@@ -124,10 +124,10 @@ func (w *world) pods() (out []*corev1.Pod) {
 	return out
 }
 
-// release takes our gate off a pod, as a turn does.
+// release takes our gate off a pod, as a cycle does.
 func (w *world) release(p *corev1.Pod) {
 	w.t.Helper()
-	gate.Release(p, gate.Letting{Mark: v1alpha1.ReleaseMark{Time: w.clock.Now()}})
+	gate.Release(p, gate.ReleaseOptions{Mark: v1alpha1.ReleaseMark{Time: w.clock.Now()}})
 	w.write(p)
 }
 
@@ -399,9 +399,9 @@ func TestAKeptPrePullBringsImagesToNewNodes(t *testing.T) {
 	}
 }
 
-// If a quota has room for five more pods, we create two and leave three for a release. If it has room for one, we
+// If a quota has capacity for five more pods, we create two and leave three for a release. If it has capacity for one, we
 // create none.
-func TestAReleaseFindsRoomInTheQuotaOfItsNamespace(t *testing.T) {
+func TestAReleaseFindsCapacityInTheQuotaOfItsNamespace(t *testing.T) {
 	t.Parallel()
 	for left, want := range map[int64]int{5: 2, 1: 0} {
 		quota := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "pods"}}

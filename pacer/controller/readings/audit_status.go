@@ -57,7 +57,7 @@ func (a *Audit) write(ctx context.Context, b *v1alpha1.PullBudget, uses []budget
 func (a *Audit) judge(u budgetedUse, b *v1alpha1.PullBudget, schema1 imagecheck.Schema1, previous v1alpha1.LostImage) imagecheck.Verdict {
 	key := u.use.Key
 	image := ruleset.Budgeted{Image: key.Image, Budget: b.Name, Login: u.use.HasPullSecrets}
-	e := imagecheck.Evidence{Believed: imagecheck.Believed(image, b), Schema1: schema1}
+	e := imagecheck.Evidence{AppliesToKubelets: imagecheck.AppliesToKubelets(image, b), Schema1: schema1}
 	switch known := a.ofRegistries[budgetImage{budget: b.Name, image: key.Image}]; {
 	case !u.direct:
 		e.Registry.Why = "no PullBudget selects its pods"

@@ -100,7 +100,7 @@ func (q *Images) look(ctx context.Context, image ruleset.Budgeted, s *shape) {
 	}
 	answer, err := q.open.shape(ctx, image.Image, &budget)
 	n, lasts := answer.Manifests, shapeLasts
-	if errors.Is(err, registry.ErrNoImage) && imagecheck.Believed(image, &budget) {
+	if errors.Is(err, registry.ErrNoImage) && imagecheck.AppliesToKubelets(image, &budget) {
 		n, lasts = v1alpha1.NoImage, missingLasts
 	} else if err != nil {
 		log.FromContext(ctx).V(1).Info("image not inspected", "image", image.Image, "budget", image.Budget, "cause", err.Error())

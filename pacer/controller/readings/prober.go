@@ -1,8 +1,6 @@
-// Package readings asks registries: how much of a limit remains, as seen from the address that the nodes have, and
-// what images are made of.
+// Package readings probes registries. It reads the remaining quota from the nodes' egress IP, and looks up the manifests of images.
 //
-// What it does not do: it decides neither when to ask nor what an answer is worth. It gives credentials to no host
-// but the registry that they are for.
+// The engine decides when to probe, and what a result means. Credentials are sent only to the registry that they are for.
 package readings
 
 import (
@@ -32,16 +30,16 @@ import (
 const probeRetry = 10 * time.Second
 
 // maxLookups is how many lookups of images may wait at once. Whoever may create pods can name images faster than that, and an
-// image without a lookup only counts as the dearer kind.
+// image without a lookup only counts as multi-platform.
 const maxLookups = 16384
 
-// Prober sends probes to registries. Their answers wait for the next turn. It is safe for concurrent use.
+// Prober sends probes to registries. Their answers wait for the next cycle. It is safe for concurrent use.
 type Prober struct {
 	open Open
-	// distant sends probes from egress groups. Nil: all are sent from here. egressOf returns the egress group of an
-	// account, and only the turn may call it.
-	distant  *egress
-	egressOf func(core.AccountID) string
+	// fromEgress sends probes from egress groups. Nil: all are sent from here. egressOf returns the egress group of an
+	// account, and only the cycle may call it.
+	fromEgress *egress
+	egressOf   func(core.AccountID) string
 	// probed is called with the outcome of each probe.
 	probed func(account core.AccountID, outcome string)
 	now    func() time.Time
@@ -72,7 +70,7 @@ func NewProber(open Open, probed func(core.AccountID, string), now func() time.T
 
 // AskFrom makes the prober send probes from the egress group of an account, if it has one.
 func (p *Prober) AskFrom(c client.Client, namespace string, egressOf func(core.AccountID) string) {
-	p.distant, p.egressOf = &egress{client: c, namespace: namespace, now: p.now}, egressOf
+	p.fromEgress, p.egressOf = &egress{client: c, namespace: namespace, now: p.now}, egressOf
 }
 
 // Wait returns when no probe is in flight.
@@ -125,7 +123,7 @@ func (p *Prober) Ask(ctx context.Context, now time.Time, probes []engine.Probe, 
 			continue
 		}
 		egress := ""
-		if p.distant != nil && budget.Spec.MeteredByAddress() {
+		if p.fromEgress != nil && budget.Spec.MeteredByAddress() {
 			egress = p.egressOf(due.Account)
 		}
 		p.running.Go(func() { p.probe(ctx, due, egress, budget, repository) })
@@ -157,7 +155,7 @@ func (p *Prober) probe(ctx context.Context, due engine.Probe, egress string, bud
 			break
 		}
 		p.probed(due.Account, outcome(answer.Status))
-		readings = append(readings, engine.Event{Reading: &engine.Reading{Account: due.Account, Observation: *answer}})
+		readings = append(readings, engine.Event{ProbeResult: &engine.ProbeResult{Account: due.Account, Observation: *answer}})
 		if err != nil {
 			break
 		}
@@ -191,7 +189,7 @@ func (p *Prober) send(ctx context.Context, id core.AccountID, egress string, bud
 		return nil, err
 	}
 	if egress != "" {
-		o, err := p.distant.ask(ctx, id, egress, budget, repository)
+		o, err := p.fromEgress.ask(ctx, id, egress, budget, repository)
 		return &o, err
 	}
 	client, err := p.open(ctx, budget)
@@ -217,9 +215,9 @@ func outcome(status int) string {
 	return "other"
 }
 
-// LookAt asks what each image is made of, or whether it is there at all. An image that stays unknown counts as the
-// dearer kind.
-func (p *Prober) LookAt(ctx context.Context, images []tracking.PacedImage, budgetOf func(core.AccountID) *v1alpha1.PullBudget) {
+// LookUpImages asks whether each image exists, and how many manifests a pull requests. Until that is known, an image counts as
+// multi-platform, which costs more.
+func (p *Prober) LookUpImages(ctx context.Context, images []tracking.PacedImage, budgetOf func(core.AccountID) *v1alpha1.PullBudget) {
 	for _, image := range images {
 		budget := budgetOf(image.Account)
 		if budget == nil {
@@ -232,7 +230,7 @@ func (p *Prober) LookAt(ctx context.Context, images []tracking.PacedImage, budge
 		p.lookups.Add(1)
 		p.running.Go(func() {
 			defer p.lookups.Add(-1)
-			p.lookAt(ctx, image, budget)
+			p.lookUpImage(ctx, image, budget)
 		})
 	}
 }
@@ -250,7 +248,7 @@ func (p *Prober) offerSample(image tracking.PacedImage, replace bool) {
 	p.sample[image.Account] = image.Image
 }
 
-func (p *Prober) lookAt(ctx context.Context, image tracking.PacedImage, budget *v1alpha1.PullBudget) {
+func (p *Prober) lookUpImage(ctx context.Context, image tracking.PacedImage, budget *v1alpha1.PullBudget) {
 	if p.shapes.Wait(ctx) != nil {
 		return
 	}
@@ -262,7 +260,7 @@ func (p *Prober) lookAt(ctx context.Context, image tracking.PacedImage, budget *
 	}
 	shape.Missing = errors.Is(err, registry.ErrNoImage)
 	shape.Denied = errors.Is(err, registry.ErrRefused)
-	refused := (shape.Missing || shape.Denied) && imagecheck.Believed(ruleset.Budgeted{Image: image.Image, Budget: budget.Name, Login: image.Login}, budget)
+	refused := (shape.Missing || shape.Denied) && imagecheck.AppliesToKubelets(ruleset.Budgeted{Image: image.Image, Budget: budget.Name, Login: image.Login}, budget)
 	if err == nil || refused {
 		p.deliver(engine.Event{Shape: &shape})
 	}

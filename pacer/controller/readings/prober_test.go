@@ -82,7 +82,7 @@ func TestProbesKeepToAnImageThatExists(t *testing.T) {
 		{"hub.corp/blog:wrong", "hub.corp/shop:1"},
 		{"hub.corp/shop:2", "hub.corp/shop:2"},
 	} {
-		p.LookAt(t.Context(), []tracking.PacedImage{{Image: step.named, Account: account}}, func(core.AccountID) *v1alpha1.PullBudget { return budget })
+		p.LookUpImages(t.Context(), []tracking.PacedImage{{Image: step.named, Account: account}}, func(core.AccountID) *v1alpha1.PullBudget { return budget })
 		p.Wait()
 		if got := p.begin(account, budget, time.Now()); got != string(step.asked) {
 			t.Errorf("after a pod named %s, probes ask for %s, want %s", step.named, got, step.asked)

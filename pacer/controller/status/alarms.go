@@ -22,7 +22,7 @@ import (
 )
 
 // Alarms records Events when pulls begin to fail, and when they succeed again. The Events are on PullBudgets,
-// workloads and nodes, never on pods: there may be thousands. Only the controller's turns use it.
+// workloads and nodes, never on pods: there may be thousands. Only the controller's cycles use it.
 type Alarms struct {
 	reader  client.Reader
 	events  recorder.EventRecorder
@@ -67,24 +67,24 @@ func (a *Alarms) Restore(budgets []v1alpha1.PullBudget) {
 	}
 }
 
-// Tell records an Event for each change since the last call.
-func (a *Alarms) Tell(ctx context.Context, t *Turn) {
+// Report records an Event for each change since the last call.
+func (a *Alarms) Report(ctx context.Context, cy *Cycle) {
 	accounts := map[core.AccountID]feedback.View{}
-	for _, v := range t.Decision.Accounts {
+	for _, v := range cy.Decision.Accounts {
 		before, now := a.accounts[v.Account], v.Breaker
 		before.State, now.State = cmp.Or(before.State, feedback.OK), cmp.Or(now.State, feedback.OK)
 		accounts[v.Account] = now
 		if before.State != now.State || before.Opened != 0 && now.Opened > before.Opened {
 			a.metrics.Transition(v.Account, now.State)
 			if !learnedOverridesBreaker(v) {
-				a.tellAccount(t, v.Account, before, now)
+				a.reportAccount(cy, v.Account, before, now)
 			}
 		}
 	}
 	a.accounts = accounts
-	a.tellStrains(t)
-	a.tellFailing(ctx, t)
-	a.tellWarnings(ctx, t)
+	a.reportStrains(cy)
+	a.reportFailing(ctx, cy)
+	a.reportWarnings(ctx, cy)
 }
 
 // learnedOverridesBreaker reports whether the circuit breaker is open and stops no pod, because the learned limit paces them.
@@ -92,21 +92,21 @@ func learnedOverridesBreaker(v engine.View) bool {
 	return v.Learned != nil && v.Learned.InFlight > 0 && v.Breaker.Cause.Class == feedback.Throttled
 }
 
-// tellStrains records on a PullBudget that Pace has learned a limit. The circuit breaker has Events for an outage.
-func (a *Alarms) tellStrains(t *Turn) {
+// reportStrains records on a PullBudget that Pace has learned a limit. The circuit breaker has Events for an outage.
+func (a *Alarms) reportStrains(cy *Cycle) {
 	strains := map[core.AccountID]feedback.Strain{}
-	for _, v := range t.Decision.Accounts {
+	for _, v := range cy.Decision.Accounts {
 		if v.Learned == nil {
 			continue
 		}
 		strain := v.Learned.Strain
 		strains[v.Account] = strain
-		budget := t.budgetOf(v.Account)
+		budget := cy.budgetOf(v.Account)
 		if budget == nil || strain == a.strains[v.Account] || strain == feedback.StrainRecovering {
 			continue
 		}
 		note := fmt.Sprintf("%s %s; `kubectl pace budget` shows the evidence", v.Account, wording.Learned(strain, v.Learned.InFlight > 0))
-		if len(t.Tracker.Shadows()) > 0 {
+		if len(cy.Tracker.Shadows()) > 0 {
 			note += ". Policies in Shadow mode hold no pods: `kubectl pace status --shadow` shows what they would have held"
 		}
 		a.events.Eventf(budget, nil, corev1.EventTypeWarning, string(core.RegistryBusy), "Learn", "%s", wording.Event(note))
@@ -114,8 +114,8 @@ func (a *Alarms) tellStrains(t *Turn) {
 	a.strains = strains
 }
 
-func (a *Alarms) tellAccount(t *Turn, id core.AccountID, before, now feedback.View) {
-	budget := t.budgetOf(id)
+func (a *Alarms) reportAccount(cy *Cycle, id core.AccountID, before, now feedback.View) {
+	budget := cy.budgetOf(id)
 	if budget == nil {
 		return
 	}
@@ -123,25 +123,25 @@ func (a *Alarms) tellAccount(t *Turn, id core.AccountID, before, now feedback.Vi
 	switch now.State {
 	case feedback.Paused:
 		kind, reason = corev1.EventTypeWarning, string(core.BreakerOpen)
-		note = "paused: " + PausedBy(now) + Quote(Newest(t.Tracker.FailingPulls(), func(f tracking.FailingPull) bool { return f.Account == id && f.Class == now.Cause.Class }))
+		note = "paused: " + PausedBy(now) + Quote(Newest(cy.Tracker.FailingPulls(), func(f tracking.FailingPull) bool { return f.Account == id && f.Class == now.Cause.Class }))
 	case feedback.Trying:
 		reason, note = "BreakerTrying", "Pace probes the registry, then releases one pod as a trial"
 	default:
-		if t.Tracker.ResumedSince(id, before.Since) {
+		if cy.Tracker.ResumedSince(id, before.Since) {
 			return // there is an Event for that person's order already
 		}
 	}
 	a.events.Eventf(budget, nil, kind, reason, "Breaker", "%s", wording.Event(string(id)+": "+note))
 }
 
-func (a *Alarms) tellFailing(ctx context.Context, t *Turn) {
+func (a *Alarms) reportFailing(ctx context.Context, cy *Cycle) {
 	now := map[culprit]engine.Failing{}
-	ourNodes := sync.OnceValue(func() map[core.NodeID]bool { return nodesFailingOptedInPods(t.Tracker) })
-	for _, f := range t.Decision.Failing {
+	ourNodes := sync.OnceValue(func() map[core.NodeID]bool { return nodesFailingOptedInPods(cy.Tracker) })
+	for _, f := range cy.Decision.Failing {
 		owner, ok := workload.ParseOwner(f.Workload)
 		if f.Node != "" {
 			owner = workload.Owner{Kind: "Node", Name: string(f.Node)}
-		} else if !ok || !t.Tracker.Enforced(owner) {
+		} else if !ok || !cy.Tracker.Enforced(owner) {
 			continue // none of its pods wait
 		}
 		key := culprit{owner, f.Revision}
@@ -150,14 +150,14 @@ func (a *Alarms) tellFailing(ctx context.Context, t *Turn) {
 			continue
 		}
 		isTold := known && before.Cause.Class == f.Cause.Class && before.Proven == f.Proven
-		// If the object is not in the cache yet, a later turn records the Event.
-		if isTold || a.tellFails(ctx, t, key, f.View) {
+		// If the object is not in the cache yet, a later cycle records the Event.
+		if isTold || a.reportFails(ctx, cy, key, f.View) {
 			now[key] = f
 		}
 	}
 	for key, before := range a.failing {
 		if _, fails := now[key]; !fails {
-			a.tellRecovers(ctx, t, key, before.View)
+			a.reportRecovers(ctx, cy, key, before.View)
 		}
 	}
 	a.failing = now
@@ -174,37 +174,37 @@ func nodesFailingOptedInPods(t *tracking.Tracker) map[core.NodeID]bool {
 	return nodes
 }
 
-// tellFails records that pulls of a revision or a node fail. It returns false if the object is not in the cache yet.
-func (a *Alarms) tellFails(ctx context.Context, t *Turn, key culprit, v feedback.View) bool {
+// reportFails records that pulls of a revision or a node fail. It returns false if the object is not in the cache yet.
+func (a *Alarms) reportFails(ctx context.Context, cy *Cycle, key culprit, v feedback.View) bool {
 	if key.Kind == "Node" {
-		f := Newest(t.Tracker.FailingPulls(), func(f tracking.FailingPull) bool { return f.Pod.Spec.NodeName == key.Name })
-		return a.record(ctx, t, key.Owner, corev1.EventTypeWarning, "PullsFailing", "pulls fail on this node: "+v.Cause.Sentence()+Quote(f))
+		f := Newest(cy.Tracker.FailingPulls(), func(f tracking.FailingPull) bool { return f.Pod.Spec.NodeName == key.Name })
+		return a.record(ctx, cy, key.Owner, corev1.EventTypeWarning, "PullsFailing", "pulls fail on this node: "+v.Cause.Sentence()+Quote(f))
 	}
-	return a.record(ctx, t, key.Owner, corev1.EventTypeWarning, string(core.ImageFailing), "no more pods of revision "+cmp.Or(key.revision, "-")+" start: "+FailingImage(t.Tracker, key.Owner, key.revision, v))
+	return a.record(ctx, cy, key.Owner, corev1.EventTypeWarning, string(core.ImageFailing), "no more pods of revision "+cmp.Or(key.revision, "-")+" start: "+FailingImage(cy.Tracker, key.Owner, key.revision, v))
 }
 
-// tellRecovers records that pulls succeed again. If a person resumed the workload, there is an Event for that
+// reportRecovers records that pulls succeed again. If a person resumed the workload, there is an Event for that
 // already.
-func (a *Alarms) tellRecovers(ctx context.Context, t *Turn, key culprit, before feedback.View) {
+func (a *Alarms) reportRecovers(ctx context.Context, cy *Cycle, key culprit, before feedback.View) {
 	if key.Kind == "Node" {
-		a.record(ctx, t, key.Owner, corev1.EventTypeNormal, "PullsRecovered", "pulls on this node succeed again")
-	} else if !t.Tracker.OwnerResumedSince(key.Owner, before.Since) {
-		a.record(ctx, t, key.Owner, corev1.EventTypeNormal, "ImageRecovered", "revision "+cmp.Or(key.revision, "-")+" is no longer paused: its images can be pulled again, or it is gone")
+		a.record(ctx, cy, key.Owner, corev1.EventTypeNormal, "PullsRecovered", "pulls on this node succeed again")
+	} else if !cy.Tracker.OwnerResumedSince(key.Owner, before.Since) {
+		a.record(ctx, cy, key.Owner, corev1.EventTypeNormal, "ImageRecovered", "revision "+cmp.Or(key.revision, "-")+" is no longer paused: its images can be pulled again, or it is gone")
 	}
 }
 
-// tellWarnings records on PullBudgets that their probes cost pulls, and on Deployments that they pull without the
+// reportWarnings records on PullBudgets that their probes cost pulls, and on Deployments that they pull without the
 // login. That works until the anonymous limit is used up. For other kinds of workloads only the condition of the
 // PullBudget says it.
-func (a *Alarms) tellWarnings(ctx context.Context, t *Turn) {
+func (a *Alarms) reportWarnings(ctx context.Context, cy *Cycle) {
 	now := map[warning]string{}
-	for name, budget := range t.Budgets {
-		for _, o := range t.Tracker.Anonymous(name) {
+	for name, budget := range cy.Budgets {
+		for _, o := range cy.Tracker.Anonymous(name) {
 			now[warning{o, name}] = anonymously + noSecret(budget, []workload.Owner{o}) + fmt.Sprintf("; PullBudget %q is for authenticated pulls", name)
 		}
 	}
-	for _, v := range t.Decision.Accounts {
-		budget := t.budgetOf(v.Account)
+	for _, v := range cy.Decision.Accounts {
+		budget := cy.budgetOf(v.Account)
 		if budget == nil {
 			continue
 		}
@@ -214,7 +214,7 @@ func (a *Alarms) tellWarnings(ctx context.Context, t *Turn) {
 		if v.Doubt != quota.DoubtUnseen || budget.Spec.Identity != v1alpha1.Credentials {
 			continue
 		}
-		for _, o := range t.Tracker.Drawing(v.Account) {
+		for _, o := range cy.Tracker.Drawing(v.Account) {
 			if key := (warning{o, budget.Name}); now[key] == "" {
 				now[key] = fmt.Sprintf("%spulls do not reduce the quota of %s of PullBudget %q", anonymously, v.Account, budget.Name)
 			}
@@ -223,18 +223,18 @@ func (a *Alarms) tellWarnings(ctx context.Context, t *Turn) {
 	told := map[warning]bool{}
 	reasons := map[string]string{"Deployment": string(core.IdentityMismatch), "PullBudget": probesCharged}
 	for key, note := range now {
-		if key.Namespace != "" && !t.Tracker.OptedIn(key.Namespace) {
+		if key.Namespace != "" && !cy.Tracker.OptedIn(key.Namespace) {
 			continue // the condition of the PullBudget names the workload
 		}
-		told[key] = a.warnings[key] || reasons[key.Kind] == "" || a.record(ctx, t, key.Owner, corev1.EventTypeWarning, reasons[key.Kind], note)
+		told[key] = a.warnings[key] || reasons[key.Kind] == "" || a.record(ctx, cy, key.Owner, corev1.EventTypeWarning, reasons[key.Kind], note)
 	}
 	a.warnings = told
 }
 
 // record records an Event. It returns false if the object is not in the cache yet, so that the caller tries again.
 // For kinds that Pace does not watch there are only metrics.
-func (a *Alarms) record(ctx context.Context, t *Turn, owner workload.Owner, kind, reason, note string) bool {
-	object, watched := Find(ctx, a.reader, t.Tracker, owner)
+func (a *Alarms) record(ctx context.Context, cy *Cycle, owner workload.Owner, kind, reason, note string) bool {
+	object, watched := Find(ctx, a.reader, cy.Tracker, owner)
 	if object != nil {
 		a.events.Eventf(object, nil, kind, reason, "Pull", "%s", wording.Event(note))
 	}

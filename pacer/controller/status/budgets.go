@@ -20,7 +20,7 @@ import (
 // BudgetsPath is the path that [Budgets] serves.
 const BudgetsPath = "/v1/budgets"
 
-// Answer is the body of GET /v1/budgets: the accounts and holds of the last turn.
+// Answer is the body of GET /v1/budgets: the accounts and holds of the last cycle.
 type Answer struct {
 	Decision string        `json:"decision"`
 	At       time.Time     `json:"at"`
@@ -71,7 +71,7 @@ func (b *Budgets) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 func (b *Budgets) answer(w http.ResponseWriter, r *http.Request) {
 	last := b.last.Load()
 	if last == nil {
-		// This replica is not the leader, so it takes no turns. The caller should ask again.
+		// This replica is not the leader, so it takes no cycles. The caller should ask again.
 		w.Header().Set("Retry-After", "2")
 		http.Error(w, string(core.NotLeader), http.StatusServiceUnavailable)
 		return

@@ -28,8 +28,8 @@ func newCondition(kind string, status metav1.ConditionStatus, reason core.Reason
 	return metav1.Condition{Type: kind, Status: status, Reason: string(reason), Message: prose.Cut(message, maxMessage)}
 }
 
-func readyCondition(kind, name string, t *Turn) metav1.Condition {
-	for _, invalid := range t.Invalid {
+func readyCondition(kind, name string, cy *Cycle) metav1.Condition {
+	for _, invalid := range cy.Invalid {
 		if invalid.Kind == kind && invalid.Name == name {
 			return newCondition("Ready", "False", "Invalid", invalid.Err.Error())
 		}
@@ -76,17 +76,17 @@ func withMostPods(pods map[string]int) string {
 	return slices.MaxFunc(hosts, func(a, b string) int { return cmp.Compare(pods[a], pods[b]) })
 }
 
-func nodesCondition(policy string, t *Turn) metav1.Condition {
-	ruling, undeclared := t.Tracker.NodePolicy(), t.Tracker.Undeclared()
+func nodesCondition(policy string, cy *Cycle) metav1.Condition {
+	ruling, undeclared := cy.Tracker.NodePolicy(), cy.Tracker.Undeclared()
 	switch {
 	case ruling != policy && ruling != "":
 		return newCondition(v1alpha1.ConditionNodesHeld, "False", "OlderRules", fmt.Sprintf("PacePolicy %q is older and determines how nodes are held", ruling))
-	case t.NodesBarred != "":
-		return newCondition(v1alpha1.ConditionNodesHeld, "False", "Forbidden", "nodes are never held: "+t.NodesBarred)
-	case t.Tracker.TaintUnknown() != "":
+	case cy.NodesBarred != "":
+		return newCondition(v1alpha1.ConditionNodesHeld, "False", "Forbidden", "nodes are never held: "+cy.NodesBarred)
+	case cy.Tracker.TaintUnknown() != "":
 		return newCondition(v1alpha1.ConditionNodesHeld, "False", core.TaintUnknown,
 			fmt.Sprintf("no node is held, because %s. It would add a node for each held one. Pass it --startup-taint=%s, or set nodes.hold: false. If it has that flag already, set nodes.autoscalerKnowsTaint: true",
-				t.Tracker.TaintUnknown(), v1alpha1.Taint))
+				cy.Tracker.TaintUnknown(), v1alpha1.Taint))
 	case len(undeclared) > 0:
 		return newCondition(v1alpha1.ConditionNodesHeld, "False", "TaintNotDeclared",
 			fmt.Sprintf("new nodes of NodePool %s are never held, so their pulls may be throttled. To hold them, add %s:NoSchedule to its startupTaints; otherwise Karpenter would create another node for each held one",
@@ -123,7 +123,7 @@ func readingCondition(accounts []v1alpha1.AccountStatus, budget *v1alpha1.PullBu
 	return worst
 }
 
-// judgeReading says whether the readings of one account are reliable. The highest severity is the worst.
+// judgeReading says whether the probe results of one account are reliable. The highest severity is the worst.
 func judgeReading(a v1alpha1.AccountStatus, budget *v1alpha1.PullBudget) (status metav1.ConditionStatus, reason core.Reason, text string, severity int) {
 	switch grade := quota.Grade(a.Grade); {
 	case a.Doubt != "" || grade == quota.GradeMismatch:

@@ -43,7 +43,7 @@ type Explainer struct {
 	events recorder.EventRecorder
 	clock  clock.PassiveClock
 
-	// Only the controller's turns use these.
+	// Only the controller's cycles use these.
 	refusals    map[core.GroupID]string        // why the API server refused the last release of a group
 	workloads   map[workload.Owner]core.Reason // the Reason in the last Event on a workload
 	explainedAt time.Time                      // when Explain last looked at all held pods
@@ -101,14 +101,14 @@ func explainedHoldOf(t *tracking.Tracker, d engine.Decision, h engine.Hold) expl
 	return explainedHold{group: h.Group, count: h.Count, essence: essenceOf(h, string(breaker.Cause.Class)+string(strainOf(d, h)))}
 }
 
-// isCurrent reports whether the same holds were explained less than engine.TurnIdle ago. In a large cluster most turns
+// isCurrent reports whether the same holds were explained less than engine.CycleIdle ago. In a large cluster most cycles
 // follow changes that concern no hold. A pod that replaces a held one, or whose write failed, waits for the next full pass.
 func (e *Explainer) isCurrent(t *tracking.Tracker, d engine.Decision) bool {
-	if e.eventsOwed || e.clock.Since(e.explainedAt) >= engine.TurnIdle {
+	if e.eventsOwed || e.clock.Since(e.explainedAt) >= engine.CycleIdle {
 		return false
 	}
 	return slices.EqualFunc(e.explained, d.Holds, func(before explainedHold, h engine.Hold) bool {
-		// A node shows its taint only some turns after its hold began, so held nodes are always looked at.
+		// A node shows its taint only some cycles after its hold began, so held nodes are always looked at.
 		return before == explainedHoldOf(t, d, h) && !t.IsNodeGroup(h.Group)
 	})
 }
@@ -154,13 +154,13 @@ func (e *Explainer) Explain(ctx context.Context, t *tracking.Tracker, d engine.D
 	maps.DeleteFunc(e.written, func(id core.PodID, _ explanation) bool { return !t.Known(id) && !t.KnownNode(id) })
 }
 
-// isBusy reports whether pods are left to a later turn: more explanations wait than are written until then, and all
-// pods were looked at a moment ago. Thousands of held pods would slow down each turn.
+// isBusy reports whether pods are left to a later cycle: more explanations wait than are written until then, and all
+// pods were looked at a moment ago. Thousands of held pods would slow down each cycle.
 func (e *Explainer) isBusy() bool {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	now := e.clock.Now()
-	if len(e.pending) > untilNextTurn && now.Sub(e.explainedAt) < engine.TurnIdle {
+	if len(e.pending) > untilNextCycle && now.Sub(e.explainedAt) < engine.CycleIdle {
 		return true
 	}
 	e.explainedAt = now
@@ -261,9 +261,9 @@ func (e *Explainer) Released(pod *corev1.Pod, reason core.Reason) {
 }
 
 // GrantNodes writes on nodes that they were released, or were never held. Some tools wait for this condition, so nodes
-// that Pace does not hold need it too. It takes as many as are written until the next turn.
+// that Pace does not hold need it too. It takes as many as are written until the next cycle.
 func (e *Explainer) GrantNodes(t *tracking.Tracker) {
-	for _, n := range t.Untold(untilNextTurn) {
+	for _, n := range t.Untold(untilNextCycle) {
 		reason, _ := t.Granted(n.Name)
 		message := "takes pods: " + wording.NodeReason(reason)
 		if why := t.WhyNotHeld(n.Name); why != "" {
@@ -314,11 +314,11 @@ func hasCondition(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool { return c.Type == v1alpha1.ConditionHeld })
 }
 
-// writesASecond is slow enough for releases not to wait behind explanations, and holds take minutes. untilNextTurn is
+// writesASecond is slow enough for releases not to wait behind explanations, and holds take minutes. untilNextCycle is
 // how many are written until then if nothing happens.
 const (
-	writesASecond = 5
-	untilNextTurn = writesASecond * int(engine.TurnIdle/time.Second)
+	writesASecond  = 5
+	untilNextCycle = writesASecond * int(engine.CycleIdle/time.Second)
 )
 
 // Start writes explanations until ctx ends. It implements manager.Runnable.

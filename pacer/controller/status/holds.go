@@ -31,26 +31,26 @@ type workloadHold struct {
 }
 
 // holdsByBudget returns the holds of pods that each PullBudget lists. The first PullBudget takes those without an account.
-func holdsByBudget(t *Turn) map[string][]workloadHold {
+func holdsByBudget(cy *Cycle) map[string][]workloadHold {
 	byBudget := map[string][]workloadHold{}
-	first := t.firstBudget()
-	for _, h := range t.Decision.Holds {
-		g, known := t.Tracker.Group(h.Group)
-		if !known || t.Tracker.IsNodeGroup(h.Group) {
+	first := cy.firstBudget()
+	for _, h := range cy.Decision.Holds {
+		g, known := cy.Tracker.Group(h.Group)
+		if !known || cy.Tracker.IsNodeGroup(h.Group) {
 			continue
 		}
-		name := cmp.Or(t.Tracker.BudgetOf(h.Account), first)
+		name := cmp.Or(cy.Tracker.BudgetOf(h.Account), first)
 		// An owner reference, and so the name of a workload, can have any length.
 		byBudget[name] = append(byBudget[name], workloadHold{Hold: h, workload: prose.Cut(g.Workload, maxWorkloadName)})
 	}
 	return byBudget
 }
 
-// maxWorkloadName has room for every valid Kind/namespace/name.
+// maxWorkloadName has capacity for every valid Kind/namespace/name.
 const maxWorkloadName = 400
 
 // holdsStatus returns the status for the holds of one PullBudget, or nil if there are none. written is its last status.
-func holdsStatus(now time.Time, t *Turn, holds []workloadHold, written *v1alpha1.HoldsStatus) *v1alpha1.HoldsStatus {
+func holdsStatus(now time.Time, cy *Cycle, holds []workloadHold, written *v1alpha1.HoldsStatus) *v1alpha1.HoldsStatus {
 	if len(holds) == 0 {
 		return nil
 	}
@@ -58,7 +58,7 @@ func holdsStatus(now time.Time, t *Turn, holds []workloadHold, written *v1alpha1
 	var entries []v1alpha1.HoldEntry
 	for _, h := range holds[:single] {
 		entry := sharedEntry([]workloadHold{h})
-		entry.Message = currentMessage(t, h.Hold)
+		entry.Message = currentMessage(cy, h.Hold)
 		entries = append(entries, entry)
 	}
 	entries = append(entries, sharedEntries(holds[single:])...)
@@ -69,12 +69,12 @@ func holdsStatus(now time.Time, t *Turn, holds []workloadHold, written *v1alpha1
 }
 
 // currentMessage explains a hold with its figures. It is empty if the explanation quotes an error, which stays in the namespace of the pods.
-func currentMessage(t *Turn, h engine.Hold) string {
+func currentMessage(cy *Cycle, h engine.Hold) string {
 	switch h.Reason {
 	case core.BreakerOpen, core.ImageFailing, core.ReleaseRefused:
 		return ""
 	}
-	text := wording.Hold("pod", h, strainCause(t.Decision, h)) + whyNotPlaced(t.Tracker, h)
+	text := wording.Hold("pod", h, strainCause(cy.Decision, h)) + whyNotPlaced(cy.Tracker, h)
 	return prose.Cut(text, maxMessage)
 }
 
@@ -96,12 +96,12 @@ func sharedEntries(holds []workloadHold) []v1alpha1.HoldEntry {
 	}
 	slices.SortStableFunc(causes, func(a, b cause) int { return cmp.Compare(len(byCause[a]), len(byCause[b])) })
 	var entries []v1alpha1.HoldEntry
-	room := maxNameBytes
+	capacity := maxNameBytes
 	for _, c := range causes[max(len(causes)-maxSharedHolds, 0):] {
 		entry := sharedEntry(byCause[c])
 		named := 0
-		for named < len(entry.Workloads) && len(entry.Workloads[named]) <= room {
-			room -= len(entry.Workloads[named])
+		for named < len(entry.Workloads) && len(entry.Workloads[named]) <= capacity {
+			capacity -= len(entry.Workloads[named])
 			named++
 		}
 		entry.Unnamed = int32(len(entry.Workloads) - named)

@@ -27,7 +27,7 @@ const maxOverrides = 10
 // orderAge is how old an order may be to get recorded. A new leader finds orders on objects that are years old.
 const orderAge = 10 * time.Minute
 
-// Orders records the orders of people in Events and in PullBudgets. Only the controller's turns use it.
+// Orders records the orders of people in Events and in PullBudgets. Only the controller's cycles use it.
 type Orders struct {
 	events    recorder.EventRecorder
 	budgets   func(namespace string, spec *corev1.PodSpec) []string // returns the PullBudgets of a pod's images

@@ -85,7 +85,7 @@ func TestTheLastTenOrdersAreKept(t *testing.T) {
 	if len(got) != maxOverrides || got[0].Reason != "3" || got[maxOverrides-1].Reason != "12" {
 		t.Errorf("%d records, %s to %s; want 3 to 12", len(got), got[0].Reason, got[len(got)-1].Reason)
 	}
-	if err := NewBooks(nil, o, nil).Write(t.Context(), shop.Start, &Turn{}, true); err != nil {
+	if err := NewWriter(nil, o, nil).Write(t.Context(), shop.Start, &Cycle{}, true); err != nil {
 		t.Fatal(err)
 	}
 	if left := o.overrides["hub"]; len(left) > 0 {

@@ -24,8 +24,8 @@ import (
 )
 
 const (
-	// pauseWritesPerTurn bounds how long the conditions of many failing rollouts delay a turn.
-	pauseWritesPerTurn = 5
+	// pauseWritesPerCycle bounds how long the conditions of many failing rollouts delay a cycle.
+	pauseWritesPerCycle = 5
 	// pauseRetryAfter is how long a pod is left alone after its condition could not be written.
 	pauseRetryAfter = 30 * time.Second
 )
@@ -33,7 +33,7 @@ const (
 // Pauses shows that a rollout is paused, in a condition on one of its failing pods. A paused rollout often has no held pod, and
 // Pace may not write the status of a Deployment. Whoever may see the pods can watch the condition, and it goes when they do.
 //
-// Only the controller's turns use it.
+// Only the controller's cycles use it.
 type Pauses struct {
 	client client.Client
 	// carriers are the pods that have the condition. It is nil until a new leader has looked for them.
@@ -74,7 +74,7 @@ func (p *Pauses) Show(ctx context.Context, t *tracking.Tracker, d engine.Decisio
 		if isPaused && c.shown == essenceOfPause(rollout) || d.At.Sub(c.failedAt) < pauseRetryAfter {
 			continue
 		}
-		if writes++; writes > pauseWritesPerTurn {
+		if writes++; writes > pauseWritesPerCycle {
 			return
 		}
 		condition := conditionPatch{Type: v1alpha1.ConditionRolloutPaused, Directive: "delete"}

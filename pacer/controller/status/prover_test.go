@@ -48,18 +48,18 @@ func makeProver(t *testing.T, answer answerTo, objects ...client.Object) (*Prove
 	return p, c, reg
 }
 
-// write writes the last answer of a prover into every policy, as a turn does.
+// write writes the last answer of a prover into every policy, as a cycle does.
 func write(t *testing.T, p *Prover, c client.Client) {
 	t.Helper()
 	var policies v1alpha1.PacePolicyList
 	if err := c.List(t.Context(), &policies); err != nil {
 		t.Fatal(err)
 	}
-	known := &Turn{Tracker: tracking.NewTracker(), Policies: map[string]*v1alpha1.PacePolicy{}}
+	known := &Cycle{Tracker: tracking.NewTracker(), Policies: map[string]*v1alpha1.PacePolicy{}}
 	for i := range policies.Items {
 		known.Policies[policies.Items[i].Name] = &policies.Items[i]
 	}
-	if err := NewBooks(c, NewOrders(nil, nil), p).Write(t.Context(), shop.Start, known, false); err != nil {
+	if err := NewWriter(c, NewOrders(nil, nil), p).Write(t.Context(), shop.Start, known, false); err != nil {
 		t.Fatal(err)
 	}
 }

@@ -17,13 +17,13 @@ import (
 
 // setPullSecrets adds to the next status of an anonymous-only PullBudget which pull secrets it covers, and which it
 // leaves unpaced. known are the anonymous pull secrets of the last status.
-func setPullSecrets(next *v1alpha1.PullBudgetStatus, known []v1alpha1.AnonymousPullSecret, budget *v1alpha1.PullBudget, now time.Time, t *Turn) {
+func setPullSecrets(next *v1alpha1.PullBudgetStatus, known []v1alpha1.AnonymousPullSecret, budget *v1alpha1.PullBudget, now time.Time, cy *Cycle) {
 	if !budget.AnonymousOnly() {
 		meta.RemoveStatusCondition(&next.Conditions, v1alpha1.ConditionPullSecretsPaced)
 		return
 	}
-	next.AnonymousPullSecrets = t.Tracker.AnonymousPullSecrets(now, budget.Name, known)
-	setConditions(&next.Conditions, budget.Generation, now, pullSecretsCondition(budget.Name, t.Tracker.UnpacedPullSecrets(budget.Name)))
+	next.AnonymousPullSecrets = cy.Tracker.AnonymousPullSecrets(now, budget.Name, known)
+	setConditions(&next.Conditions, budget.Generation, now, pullSecretsCondition(budget.Name, cy.Tracker.UnpacedPullSecrets(budget.Name)))
 }
 
 func pullSecretsCondition(budget string, unpaced []string) metav1.Condition {

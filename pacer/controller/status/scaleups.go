@@ -17,10 +17,10 @@ import (
 )
 
 // scaleUpsByBudget returns the records that each PullBudget stores.
-func scaleUpsByBudget(t *Turn) map[string][]engine.ScaleUp {
+func scaleUpsByBudget(cy *Cycle) map[string][]engine.ScaleUp {
 	byBudget := map[string][]engine.ScaleUp{}
-	for _, record := range t.State.ScaleUps {
-		name := t.Tracker.BudgetOf(record.Account)
+	for _, record := range cy.State.ScaleUps {
+		name := cy.Tracker.BudgetOf(record.Account)
 		byBudget[name] = append(byBudget[name], record)
 	}
 	return byBudget

@@ -40,9 +40,9 @@ func passed(pods int, reason engine.UnguardedReason) engine.UnguardedPods {
 // scaleUpBooks writes the status of one PullBudget, and counts the writes.
 type scaleUpBooks struct {
 	t      *testing.T
-	books  *Books
+	books  *Writer
 	client client.Client
-	turn   *Turn
+	cycle  *Cycle
 	writes int
 	prunes bool // the CRD is from before status.scaleUps
 }
@@ -54,10 +54,10 @@ func newScaleUpBooks(t *testing.T) *scaleUpBooks {
 	if err != nil {
 		t.Fatal(err)
 	}
-	b := &scaleUpBooks{t: t, turn: &Turn{Tracker: tracking.NewTracker(), Budgets: map[string]*v1alpha1.PullBudget{budget.Name: budget}}}
-	b.turn.Tracker.Rules(rules)
+	b := &scaleUpBooks{t: t, cycle: &Cycle{Tracker: tracking.NewTracker(), Budgets: map[string]*v1alpha1.PullBudget{budget.Name: budget}}}
+	b.cycle.Tracker.Rules(rules)
 	b.client = shop.Cluster(budget).WithStatusSubresource(budget).WithInterceptorFuncs(interceptor.Funcs{SubResourcePatch: b.patch}).Build()
-	b.books = NewBooks(b.client, NewOrders(nil, nil), nil)
+	b.books = NewWriter(b.client, NewOrders(nil, nil), nil)
 	return b
 }
 
@@ -70,14 +70,14 @@ func (b *scaleUpBooks) patch(ctx context.Context, c client.Client, _ string, o c
 	return c.Status().Update(ctx, o)
 }
 
-// write reports a turn some time after the start, and returns the stored status.
+// write reports a cycle some time after the start, and returns the stored status.
 func (b *scaleUpBooks) write(after time.Duration, records ...engine.ScaleUp) v1alpha1.PullBudgetStatus {
 	b.t.Helper()
-	b.turn.State.ScaleUps = records
-	if err := b.books.Write(b.t.Context(), shop.Start.Add(after), b.turn, false); err != nil {
+	b.cycle.State.ScaleUps = records
+	if err := b.books.Write(b.t.Context(), shop.Start.Add(after), b.cycle, false); err != nil {
 		b.t.Fatal(err)
 	}
-	for name, budget := range b.turn.Budgets {
+	for name, budget := range b.cycle.Budgets {
 		if err := b.client.Get(b.t.Context(), client.ObjectKey{Name: name}, budget); err != nil {
 			b.t.Fatal(err)
 		}

@@ -1,7 +1,7 @@
-// Package status tells people what a turn of the controller knew and decided: in the statuses of PullBudgets and
+// Package status tells people what a cycle of the controller knew and decided: in the statuses of PullBudgets and
 // PacePolicies, in conditions and Events on held objects, at /v1/budgets, and in a summary for tenants.
 //
-// It decides nothing and lets nothing go. It knows only the [Turn] that it is given.
+// It decides nothing and releases nothing. It knows only the [Cycle] that it is given.
 package status
 
 import (
@@ -22,8 +22,8 @@ import (
 	"github.com/pullpace/pace/pacer/kube/workload"
 )
 
-// Turn is what a turn knew and decided.
-type Turn struct {
+// Cycle is what a cycle knew and decided.
+type Cycle struct {
 	Decision engine.Decision
 	State    engine.State // what must survive a restart
 	Tracker  *tracking.Tracker
@@ -39,23 +39,23 @@ type Turn struct {
 	Shadows map[string]*v1alpha1.ShadowStatus
 	// Risks has, by PullBudget, the workloads that would wait if a node were lost.
 	Risks map[string][]engine.Risk
-	// Crowded are the workloads that stand on fewer nodes than without Pace, the fullest first.
-	Crowded []engine.Crowded
+	// Concentrated are the workloads that stand on fewer nodes than without Pace, the fullest first.
+	Concentrated []engine.Crowded
 	// NotEvicted are the workloads whose waiting pods Pace does not replace.
 	NotEvicted []engine.BlockedEviction
 }
 
 // budgetOf returns the PullBudget that declares an account. It returns nil if that is gone.
-func (t *Turn) budgetOf(id core.AccountID) *v1alpha1.PullBudget {
-	return t.Budgets[t.Tracker.BudgetOf(id)]
+func (cy *Cycle) budgetOf(id core.AccountID) *v1alpha1.PullBudget {
+	return cy.Budgets[cy.Tracker.BudgetOf(id)]
 }
 
 // firstBudget returns the name of the PullBudget that stores what belongs to no account. It is empty if there is none.
-func (t *Turn) firstBudget() string {
-	if len(t.Budgets) == 0 {
+func (cy *Cycle) firstBudget() string {
+	if len(cy.Budgets) == 0 {
 		return ""
 	}
-	return slices.Min(slices.Collect(maps.Keys(t.Budgets)))
+	return slices.Min(slices.Collect(maps.Keys(cy.Budgets)))
 }
 
 // ToldOn reports whether Events about pods of a workload are recorded on the workload.

@@ -17,14 +17,14 @@ import (
 )
 
 // renewSummaryEvery is how often an unchanged summary is written. Tenants take it for the controller's heartbeat, which is fresh for
-// 30 s, and a turn comes at least every 5 s.
+// 30 s, and a cycle comes at least every 5 s.
 const renewSummaryEvery = 10 * time.Second
 
 // Publisher writes the [v1alpha1.Summary] for users who may not read PullBudgets. It is on a Lease, because the controller writes those
-// already, and a Role can open a single one to everybody. Only the controller's turns use it, so it has no lock.
+// already, and a Role can open a single one to everybody. Only the controller's cycles use it, so it has no lock.
 type Publisher struct {
 	Client    client.Client
-	Books     *Books
+	Books     *Writer
 	Namespace string
 	Version   string
 
@@ -32,13 +32,13 @@ type Publisher struct {
 	written               string
 }
 
-// Publish notes that a turn has completed, and writes the figures that Books has recorded.
-func (p *Publisher) Publish(ctx context.Context, now time.Time, t *Turn) error {
+// Publish notes that a cycle has completed, and writes the figures that Books has recorded.
+func (p *Publisher) Publish(ctx context.Context, now time.Time, cy *Cycle) error {
 	if isWithin(now, p.comparedAt, bookEvery) {
 		return nil
 	}
 	p.comparedAt = now
-	text := p.summarize(t).String()
+	text := p.summarize(cy).String()
 	if text == p.written && isWithin(now, p.writtenAt, renewSummaryEvery) {
 		return nil
 	}
@@ -56,9 +56,9 @@ func isWithin(now, then time.Time, d time.Duration) bool {
 	return passed >= 0 && passed < d
 }
 
-func (p *Publisher) summarize(t *Turn) v1alpha1.Summary {
+func (p *Publisher) summarize(cy *Cycle) v1alpha1.Summary {
 	var budgets []v1alpha1.PullBudget
-	for name, cached := range t.Budgets {
+	for name, cached := range cy.Budgets {
 		budget := *cached
 		if last := p.Books.written[name]; last != nil { // the cache may not have that status yet
 			budget.Status = last.status
@@ -66,8 +66,8 @@ func (p *Publisher) summarize(t *Turn) v1alpha1.Summary {
 		budgets = append(budgets, budget)
 	}
 	var policies []v1alpha1.PacePolicy
-	for name, policy := range t.Policies {
-		if !slices.ContainsFunc(t.Invalid, func(e *ruleset.InvalidError) bool { return e.Kind == "PacePolicy" && e.Name == name }) {
+	for name, policy := range cy.Policies {
+		if !slices.ContainsFunc(cy.Invalid, func(e *ruleset.InvalidError) bool { return e.Kind == "PacePolicy" && e.Name == name }) {
 			policies = append(policies, *policy)
 		}
 	}

@@ -15,8 +15,8 @@ func TestTheSummaryFollowsTheBooksAndStaysFresh(t *testing.T) {
 	t.Parallel()
 	budget := shop.Budget(100)
 	c := shop.Cluster().Build()
-	p := &Publisher{Client: c, Books: NewBooks(c, nil, nil), Namespace: v1alpha1.Namespace}
-	known := &Turn{Budgets: map[string]*v1alpha1.PullBudget{budget.Name: budget}}
+	p := &Publisher{Client: c, Books: NewWriter(c, nil, nil), Namespace: v1alpha1.Namespace}
+	known := &Cycle{Budgets: map[string]*v1alpha1.PullBudget{budget.Name: budget}}
 	const s = time.Second
 	for _, step := range []struct {
 		at, wantRenewed     time.Duration

@@ -23,7 +23,7 @@ import (
 // read it.
 const Path = "/v1/trace"
 
-// maxTape bounds the size that people can ask for. A pod has room for that besides everything else.
+// maxTape bounds the size that people can ask for. A pod has capacity for that besides everything else.
 const maxTape = 256 << 20
 
 // Engine is an engine whose calls are recorded, if somebody wants that.

@@ -148,8 +148,8 @@ func (w *Webhook) riskOf(ctx context.Context, rules *ruleset.Rules, ns *corev1.N
 // covers reports whether the quota covers a replacement, and counts it if so.
 func (w *Webhook) covers(next ruleset.Replacement, needs []intake.Need[string]) bool {
 	var beat time.Time
-	if w.Beat != nil {
-		beat = w.Beat()
+	if w.LastCycle != nil {
+		beat = w.LastCycle()
 	}
 	return w.marked.covers(w.Clock.Now(), beat, next, needs)
 }

@@ -79,7 +79,7 @@ func (w *Webhook) eviction(ctx context.Context, req admission.Request) admission
 func (w *Webhook) newReview(req admission.Request) *review {
 	synced := w.Writer != nil && w.Ready(nil) == nil
 	r := &review{request: req, rules: w.rules.Load()}
-	r.facts = admit.Request{DryRun: ptr.Deref(req.DryRun, false), Synced: synced, ControllerRuns: synced && w.Beating()}
+	r.facts = admit.Request{DryRun: ptr.Deref(req.DryRun, false), Synced: synced, ControllerRuns: synced && w.ControllerRuns()}
 	if synced && r.rules.NamesOperator(req.UserInfo.Username) {
 		r.facts.Caller = admit.Operator
 	}

@@ -207,7 +207,7 @@ func checkDeletion(t *testing.T, r *rapid.T, first string, names []string) {
 	d := makeDeletingIn(t, interceptor.Funcs{}, objects...)
 	d.webhook.rule(t, shop.Budget(100), c.policy)
 	d.webhook.fleet = estimate.FleetOf([]corev1.Node{*c.node}, nil)
-	d.webhook.Beating = func() bool { return !c.controllerDown }
+	d.webhook.ControllerRuns = func() bool { return !c.controllerDown }
 	d.registry = rapid.SampledFrom([]pullfirst.Risk{"", pullfirst.ImageMissing, pullfirst.RegistryFails}).Draw(r, "registry")
 	before := d.stored(c.pod)
 	answer := d.request(c.user, before, c.dryRun)

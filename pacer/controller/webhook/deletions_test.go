@@ -451,7 +451,7 @@ func TestAMarkDecidesOnlyForItsRevisionAndUntilItsDeadline(t *testing.T) {
 			}
 			gate.Keep(pod, mark, shop.Start.Add(24*time.Hour), "")
 			if c.state == v1alpha1.DeletionReleased {
-				gate.LetDelete(pod, mark)
+				gate.AllowDeletion(pod, mark)
 			}
 			d := makeDeleting(t, interceptor.Funcs{}, db, pod)
 			d.clock.SetTime(shop.Start.Add(c.after))
@@ -594,7 +594,7 @@ func TestAKeptPodOutlastsAMomentWithoutReadiness(t *testing.T) {
 	}
 }
 
-// The controller of a Parallel StatefulSet asks for such a pod out of turn.
+// The controller of a Parallel StatefulSet asks for such a pod out of cycle.
 func TestASparedPodThatIsNotReadyStaysUntilItsMarkGoesOrItIsScaledAway(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {
@@ -665,7 +665,7 @@ func TestTheReplacementOfAKeptPodIsGatedEvenIfQuotaIsPlentiful(t *testing.T) {
 	db := shop.StatefulSet()
 	pod := shop.OutdatedPod(db, 2, "a")
 	d := makeDeleting(t, interceptor.Funcs{}, db, pod)
-	d.webhook.Beat = func() time.Time { return time.Time{} }
+	d.webhook.LastCycle = func() time.Time { return time.Time{} }
 	d.ask(statefulSetController, pod)
 	d.offer(v1alpha1.AccountStatus{Headroom: 100})
 	if d.gates(replacementOf(db)) {
@@ -706,7 +706,7 @@ func TestADeletionIsHeldAlthoughTheCacheStillShowsTheStrategyThatPaceImposed(t *
 	web.Spec.Strategy.RollingUpdate.MaxUnavailable = new(intstr.FromString("100%"))
 	pod := shop.OutdatedPod(old, 0, "a")
 	imposed := web.DeepCopy()
-	gate.Impose(imposed, true, nil)
+	gate.Override(imposed, true, nil)
 	d := makeDeleting(t, interceptor.Funcs{}, imposed, old.DeepCopy(), pod.DeepCopy())
 	d.webhook.Live = shop.Cluster(web, old, pod).Build()
 	if d.ask(replicaSetController, pod).Allowed {

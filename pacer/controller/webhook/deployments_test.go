@@ -34,7 +34,7 @@ func TestAWriteIsAdmittedWithTheFieldsOfAHold(t *testing.T) {
 		old, next *appsv1.Deployment
 		user      string
 		objects   []client.Object
-		stuck     bool // the controller completes no turns
+		stuck     bool // the controller completes no cycles
 		policy    func(*v1alpha1.PacePolicySpec)
 		want      string
 		saved     bool // want a warning that the manifest was saved during a hold
@@ -110,7 +110,7 @@ func TestAWriteIsAdmittedWithTheFieldsOfAHold(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			a := makeWebhook(t, append(tc.objects, shop.Namespace(nil))...)
-			a.Beating = func() bool { return !tc.stuck }
+			a.ControllerRuns = func() bool { return !tc.stuck }
 			if tc.policy != nil {
 				policy := shop.Policy()
 				tc.policy(&policy.Spec)
@@ -138,7 +138,7 @@ func TestAWriteIsAdmittedWithTheFieldsOfAHold(t *testing.T) {
 func followed(over gate.Over, deadline int32) func(*appsv1.Deployment) {
 	return func(d *appsv1.Deployment) {
 		gate.Ask(d, over, &deadline)
-		gate.Obey(d)
+		gate.ApplyRequest(d)
 	}
 }
 

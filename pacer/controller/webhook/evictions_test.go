@@ -90,7 +90,7 @@ func TestADeniedEvictionSaysWhatWaitsUntilWhenAndHowToOverrideIt(t *testing.T) {
 	if again := s.evict(d, s.pod); again.Allowed || d.stored(s.pod).ResourceVersion != marked.ResourceVersion {
 		t.Errorf("the second request: allowed %v, or the pod was written again", again.Allowed)
 	}
-	gate.LetDelete(marked, mark)
+	gate.AllowDeletion(marked, mark)
 	if err := d.client.Update(t.Context(), marked); err != nil {
 		t.Fatal(err)
 	}
@@ -237,7 +237,7 @@ func TestEvictionsThatAreHeldAllTheSame(t *testing.T) {
 	}
 	for name, change := range map[string]func(*drainScene){
 		"a rollout has released the pod": func(s *drainScene) {
-			gate.LetDelete(s.pod, v1alpha1.DeletionMark{Revision: "next", Since: shop.Start, Node: "a"})
+			gate.AllowDeletion(s.pod, v1alpha1.DeletionMark{Revision: "next", Since: shop.Start, Node: "a"})
 		},
 		"only the old image of a StatefulSet is on all nodes": func(s *drainScene) {
 			db := shop.StatefulSet()

@@ -111,7 +111,7 @@ func TestWhichEvictionsWaitForAFailingRollout(t *testing.T) {
 			s.drain.workload.(*appsv1.StatefulSet).Spec.UpdateStrategy.RollingUpdate = &appsv1.RollingUpdateStatefulSetStrategy{Partition: new(int32(1))}
 		}, false},
 		"its own node has pulled": {ofSet, func(s *failingScene) {
-			gate.LetDelete(s.drain.pod, v1alpha1.DeletionMark{Revision: "r", Since: shop.Start})
+			gate.AllowDeletion(s.drain.pod, v1alpha1.DeletionMark{Revision: "r", Since: shop.Start})
 		}, false},
 		"its node has only pulled ahead": {ofSet, func(s *failingScene) {
 			gate.MarkPulled(s.drain.pod, v1alpha1.DeletionMark{Revision: "r", Since: shop.Start})
@@ -120,7 +120,7 @@ func TestWhichEvictionsWaitForAFailingRollout(t *testing.T) {
 		s := tc.scene()
 		tc.change(s)
 		d := s.start(t)
-		d.webhook.Beating = func() bool { return false } // a new leader is being elected
+		d.webhook.ControllerRuns = func() bool { return false } // a new leader is being elected
 		if answer := s.drain.evict(d, s.drain.pod); answer.Allowed == tc.held {
 			t.Errorf("%s: allowed is %t", name, answer.Allowed)
 		}

@@ -36,13 +36,13 @@ func (w *Webhook) pod(ctx context.Context, req admission.Request) admission.Resp
 	before, dryRun := bare(pod).DeepCopy(), req.DryRun != nil && *req.DryRun
 	ns, now := w.namespace(ctx, pod.Namespace), w.Clock.Now()
 	earlier := earlierAnswerOf(pod, now)
-	gate.Anew(pod)
+	gate.StripMarks(pod)
 	if ns != nil && dryRun && proof.Asked(pod, ns.Labels) {
 		w.prove(pod, now)
 		return patched(ctx, "", before, bare(pod))
 	}
 	verdict := w.judge(ctx, pod, ns, earlier)
-	if (verdict.Hold || verdict.Lead || verdict.Passes()) && !w.Beating() {
+	if (verdict.Hold || verdict.Lead || verdict.Passes()) && !w.ControllerRuns() {
 		verdict = ruleset.Verdict{Reason: core.FailOpen}
 	}
 	verdict = w.suspensions.apply(now, pod, verdict, dryRun, earlier)
@@ -128,7 +128,7 @@ func (w *Webhook) prove(pod *corev1.Pod, now time.Time) {
 	answer := v1alpha1.ProofGated
 	if err := w.Ready(nil); err != nil {
 		answer = err.Error()
-	} else if !w.Beating() {
+	} else if !w.ControllerRuns() {
 		answer = "the controller has not reconciled for " + heartbeat.Fresh.String() + ", so no pod is held"
 	} else {
 		gate.Hold(pod, now, time.Minute)
@@ -176,19 +176,19 @@ func (w *Webhook) judge(ctx context.Context, pod *corev1.Pod, ns *corev1.Namespa
 		return verdict
 	}
 	verdict := rules.Judge(c)
-	if w.Beat == nil || !rules.MayPass(c, verdict) {
+	if w.LastCycle == nil || !rules.MayPass(c, verdict) {
 		return verdict
 	}
 	now, needs := w.Clock.Now(), rules.Needs(&pod.Spec, ns.Labels)
 	switch {
-	case w.passes.needsTurn(now, pod):
+	case w.passes.needsCycle(now, pod):
 	case earlier == passed && w.passes.allows(1, needs):
 		return ruleset.Verdict{Reason: core.Budget}
-	case earlier == passed && w.warmRoom(pod) > 0:
+	case earlier == passed && w.warmCapacity(pod) > 0:
 		return ruleset.Verdict{Reason: core.Warm}
-	case w.passes.startFar(now, w.Beat(), c, needs):
+	case w.passes.startFar(now, w.LastCycle(), c, needs):
 		return ruleset.Verdict{Reason: core.Budget}
-	case w.passes.startWarm(now, w.warmRoom(pod)):
+	case w.passes.startWarm(now, w.warmCapacity(pod)):
 		return ruleset.Verdict{Reason: core.Warm}
 	}
 	return verdict
@@ -214,17 +214,17 @@ func (w *Webhook) caseOf(ctx context.Context, pod *corev1.Pod, ns *corev1.Namesp
 	return c
 }
 
-// warmRoom returns how many pods like this one may start without a gate because their images are wherever they go. If
-// nodes may be added, each replica fills only a tenth of the room: a new node would have to pull.
-func (w *Webhook) warmRoom(pod *corev1.Pod) int {
-	room, adds := w.fleet.WarmRoom(pod), w.adds.Load()
+// warmCapacity returns how many pods like this one may start without a gate because their images are wherever they go. If
+// nodes may be added, each replica fills only a tenth of the capacity: a new node would have to pull.
+func (w *Webhook) warmCapacity(pod *corev1.Pod) int {
+	capacity, adds := w.fleet.WarmCapacity(pod), w.adds.Load()
 	if adds != nil && !adds.Autoscaler && len(adds.NodePools) == 0 {
-		return room
+		return capacity
 	}
-	if !inspect.FillsRoom(pod) {
+	if !inspect.FillsCapacity(pod) {
 		return 0
 	}
-	return room / 10
+	return capacity / 10
 }
 
 // deploymentOf returns the Deployment that a pod belongs to, or nil, and its ReplicaSet, which is empty if the

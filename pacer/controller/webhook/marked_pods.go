@@ -191,7 +191,7 @@ func (m *markedPods) listFailing(owner workload.Owner) (pods []failingPod) {
 	return pods
 }
 
-// covers reports whether the quota covers a replacement. beat is when the controller last completed a turn.
+// covers reports whether the quota covers a replacement. beat is when the controller last completed a cycle.
 func (m *markedPods) covers(now, beat time.Time, next ruleset.Replacement, needs []intake.Need[string]) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -57,7 +57,7 @@ func TestAPodWhoseUpdatesFailIsKeptAndItsReplacementGetsNoGate(t *testing.T) {
 	funcs := failingUpdates(apierrors.NewBadRequest("by a policy"))
 	funcs.SubResourcePatch = shop.StatusTakesMetadata
 	d := makeDeleting(t, funcs, db, pod)
-	d.webhook.Beat = func() time.Time { return time.Time{} }
+	d.webhook.LastCycle = func() time.Time { return time.Time{} }
 	if d.ask(statefulSetController, pod).Allowed || !gate.Kept(d.stored(pod)) {
 		t.Fatal("the pod is not kept")
 	}

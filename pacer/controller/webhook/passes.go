@@ -21,7 +21,7 @@ import (
 // passes knows which new pods start without a gate. It is safe for concurrent use.
 type passes struct {
 	mu sync.Mutex
-	// starts are those of the last seconds, by PullBudget. The payer without a name counts pods, for the room on nodes that
+	// starts are those of the last seconds, by PullBudget. The payer without a name counts pods, for the capacity on nodes that
 	// have their images.
 	starts   intake.Passes[string]
 	bound    map[types.UID]int // how many pods with a node each controller has
@@ -75,8 +75,8 @@ func (p *passes) count(object client.Object, change int) {
 	}
 }
 
-// needsTurn reports whether a pod is to be sent to its image, or another pod of its controller fails to pull.
-func (p *passes) needsTurn(now time.Time, pod *corev1.Pod) bool {
+// needsCycle reports whether a pod is to be sent to its image, or another pod of its controller fails to pull.
+func (p *passes) needsCycle(now time.Time, pod *corev1.Pod) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.siblings.NeedGate(now, ownerUID(pod))
@@ -90,7 +90,7 @@ func (p *passes) siblingFails(pod *corev1.Pod) bool {
 }
 
 // startFar starts a pod if all PullBudgets that may pay for it stay far from their limits, whatever its workload costs.
-// beat is when the controller last completed a turn.
+// beat is when the controller last completed a cycle.
 func (p *passes) startFar(now, beat time.Time, c ruleset.Case, needs []intake.Need[string]) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -98,11 +98,11 @@ func (p *passes) startFar(now, beat time.Time, c ruleset.Case, needs []intake.Ne
 	return p.starts.Start(now, max(1, c.PodsToStart()-p.bound[ownerUID(c.Pod)]), needs)
 }
 
-// startWarm starts a pod if it finds room where its images are.
-func (p *passes) startWarm(now time.Time, room int) bool {
+// startWarm starts a pod if it finds capacity where its images are.
+func (p *passes) startWarm(now time.Time, capacity int) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.starts.Offer("", core.Units(room))
+	p.starts.Offer("", core.Units(capacity))
 	return p.starts.Start(now, 1, []intake.Need[string]{{Units: 1}})
 }
 

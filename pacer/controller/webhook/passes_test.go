@@ -21,7 +21,7 @@ import (
 func makeFar(t *testing.T, headroom int64, objects ...client.Object) *Webhook {
 	t.Helper()
 	w := makeWebhook(t, append(objects, shop.Namespace(nil), shop.ReplicaSet("v1", 2), shop.ReplicaSet("v0", 1, shop.Serving))...)
-	w.Beat = func() time.Time { return time.Time{} }
+	w.LastCycle = func() time.Time { return time.Time{} }
 	budget := shop.Budget(5)
 	budget.Status.Accounts = []v1alpha1.AccountStatus{{Account: "docker.io/anonymous", Headroom: headroom}}
 	w.see(context.Background(), budget, budget)
@@ -49,8 +49,8 @@ func answers(t *testing.T, w *Webhook, pods int) map[core.Reason]int {
 	return counts
 }
 
-// TestPodsStartWithoutATurnWhileTheLimitIsFar: Deployment web has four pods of one image, so it may cost 8 units.
-func TestPodsStartWithoutATurnWhileTheLimitIsFar(t *testing.T) {
+// TestPodsStartWithoutACycleWhileTheLimitIsFar: Deployment web has four pods of one image, so it may cost 8 units.
+func TestPodsStartWithoutACycleWhileTheLimitIsFar(t *testing.T) {
 	t.Parallel()
 	paused := shop.Deployment()
 	paused.Annotations = map[string]string{v1alpha1.AnnotationPaused: "{}"}
@@ -64,7 +64,7 @@ func TestPodsStartWithoutATurnWhileTheLimitIsFar(t *testing.T) {
 		"near":                      {headroom: 0, want: map[core.Reason]int{core.WaitingForBudget: 4}},
 		"too near for all four":     {headroom: 7, want: map[core.Reason]int{core.WaitingForBudget: 4}},
 		"a user paused it":          {headroom: 1000, web: paused, want: map[core.Reason]int{core.WaitingForBudget: 4}},
-		"the controller is silent":  {headroom: 1000, edit: func(_ *testing.T, w *Webhook) { w.Beating = func() bool { return false } }, want: map[core.Reason]int{core.FailOpen: 4}},
+		"the controller is silent":  {headroom: 1000, edit: func(_ *testing.T, w *Webhook) { w.ControllerRuns = func() bool { return false } }, want: map[core.Reason]int{core.FailOpen: 4}},
 		"a pod of it fails to pull": {headroom: 1000, edit: failing, want: map[core.Reason]int{core.WaitingForBudget: 4}},
 		"near, all nodes have it":   {edit: func(_ *testing.T, w *Webhook) { lists(w, "a", "b") }, want: map[core.Reason]int{core.Warm: 2, core.WaitingForBudget: 2}},
 		"near, one node has it":     {edit: func(_ *testing.T, w *Webhook) { lists(w, "a") }, want: map[core.Reason]int{core.WaitingForBudget: 4}},
@@ -117,7 +117,7 @@ func TestTheSuccessorOfARefusedPodGetsTheGate(t *testing.T) {
 	}
 }
 
-// lists gives nodes the image of web, and both nodes room for a pod. No autoscaler adds others.
+// lists gives nodes the image of web, and both nodes capacity for a pod. No autoscaler adds others.
 func lists(w *Webhook, nodes ...string) {
 	for _, name := range []string{"a", "b"} {
 		node := shop.Node(name)
@@ -133,19 +133,19 @@ func lists(w *Webhook, nodes ...string) {
 	w.adds.Store(&estimate.Additions{})
 }
 
-// TestBooksMakeRoomForMore: 8 units may go, and four pods take them. Ten seconds after these a sign of life shows that
+// TestBooksMakeCapacityForMore: 8 units may go, and four pods take them. Ten seconds after these a sign of life shows that
 // the books have them.
-func TestBooksMakeRoomForMore(t *testing.T) {
+func TestBooksMakeCapacityForMore(t *testing.T) {
 	t.Parallel()
 	w := makeFar(t, 8, shop.Deployment())
 	if diff := cmp.Diff(map[core.Reason]int{core.Budget: 1, core.WaitingForBudget: 3}, answers(t, w, 4)); diff != "" {
 		t.Fatalf("four pods at once, none of them seen yet (-want +got):\n%s", diff)
 	}
-	w.Beat = func() time.Time { return shop.Start.Add(9 * time.Second) }
+	w.LastCycle = func() time.Time { return shop.Start.Add(9 * time.Second) }
 	if diff := cmp.Diff(map[core.Reason]int{core.WaitingForBudget: 1}, answers(t, w, 1)); diff != "" {
 		t.Errorf("nine seconds later (-want +got):\n%s", diff)
 	}
-	w.Beat = func() time.Time { return shop.Start.Add(10 * time.Second) }
+	w.LastCycle = func() time.Time { return shop.Start.Add(10 * time.Second) }
 	if diff := cmp.Diff(map[core.Reason]int{core.Budget: 1}, answers(t, w, 1)); diff != "" {
 		t.Errorf("ten seconds later (-want +got):\n%s", diff)
 	}

@@ -30,7 +30,7 @@ func makeWebhook(t testing.TB, objects ...client.Object) *Webhook {
 	t.Helper()
 	c := shop.Cluster(objects...).Build()
 	w := New(Options{Client: c, Scheme: c.Scheme(), Clock: clocktesting.NewFakePassiveClock(shop.Start), Namespace: v1alpha1.Namespace,
-		Beating: func() bool { return true }, Manifests: func(context.Context, ruleset.Budgeted) int { return 1 }, Admitted: func(ruleset.Verdict) {}})
+		ControllerRuns: func() bool { return true }, Manifests: func(context.Context, ruleset.Budgeted) int { return 1 }, Admitted: func(ruleset.Verdict) {}})
 	for _, o := range objects {
 		if pod, ok := o.(*corev1.Pod); ok {
 			w.gated.count(pod, false)
@@ -121,7 +121,7 @@ func TestAdmissionPutsTheGateOnAndNothingElse(t *testing.T) {
 	}
 }
 
-// A pod of a StatefulSet does not wait. It has the gate until the next turn, and only if turns complete.
+// A pod of a StatefulSet does not wait. It has the gate until the next cycle, and only if turns complete.
 func TestPodsOfStatefulSetsAreLed(t *testing.T) {
 	t.Parallel()
 	raw := sent(func(p map[string]any) {
@@ -129,7 +129,7 @@ func TestPodsOfStatefulSetsAreLed(t *testing.T) {
 	})
 	for _, beating := range []bool{true, false} {
 		a := makeWebhook(t, shop.Namespace(nil))
-		a.Beating = func() bool { return beating }
+		a.ControllerRuns = func() bool { return beating }
 		var counted []ruleset.Verdict
 		a.Admitted = func(v ruleset.Verdict) { counted = append(counted, v) }
 		pod := admitted(t, a, raw, false)
@@ -158,7 +158,7 @@ func TestAdmissionLetsThroughWhatIsNotHeld(t *testing.T) {
 		young   []client.Object // too young for the caches
 		raw     []byte
 		rules   bool
-		stuck   bool // the controller completes no turns
+		stuck   bool // the controller completes no cycles
 		junk    bool // the pod cannot be decoded
 	}{
 		"namespace not known":                             {raw: sent(nil), rules: true},
@@ -184,7 +184,7 @@ func TestAdmissionLetsThroughWhatIsNotHeld(t *testing.T) {
 			if !tc.rules {
 				a.rules.Store(nil)
 			}
-			a.Beating = func() bool { return !tc.stuck }
+			a.ControllerRuns = func() bool { return !tc.stuck }
 			resp := a.pod(t.Context(), admission.Request{AdmissionRequest: admissionv1.AdmissionRequest{Namespace: "shop", Object: runtime.RawExtension{Raw: tc.raw}}})
 			if !resp.Allowed || len(resp.Patch) > 0 {
 				t.Fatalf("answer %+v, want allowed", resp)
@@ -243,7 +243,7 @@ func TestADryRunOfOurNamespaceProvesTheGate(t *testing.T) {
 				t.Fatal(err)
 			}
 			a.rules.Store(rules)
-			a.Beating = func() bool { return !tc.stuck }
+			a.ControllerRuns = func() bool { return !tc.stuck }
 			if tc.unread {
 				a.rules.Store(nil)
 			}

@@ -59,7 +59,7 @@ func (w *Webhook) Price(ctx context.Context, t ruleset.Template, pods int) (v1al
 		ToPrice: estimate.ToPrice{Namespace: t.Namespace, Template: t.Pods, Replicas: pods, EachNode: t.EachNode, Follow: terms.Follow, Fleet: w.fleet, Rules: rules, Adds: adds},
 		Budgets: budgets.Items, Manifests: func(image core.Image) int { return manifests[image] },
 		Exempt: func(image core.Image) bool { return exempt[image] },
-		Class:  terms.Class, Now: now, Turning: w.Beating(),
+		Class:  terms.Class, Now: now, ControllerRuns: w.ControllerRuns(),
 	})
 	quote.DeleteFirst = string(terms.DeleteFirst)
 	quote.NotHeld, quote.Gated, quote.MaxGated = string(terms.Reason), int32(w.gated.in(t.Namespace.Name)), int32(terms.MaxGated)

@@ -91,7 +91,7 @@ func TestADryRunIsPriced(t *testing.T) {
 	if got = quoted(t, a, v1alpha1.QuoteAsk{Kind: "DaemonSet", Name: "agent", Pods: 1}); got.Pods != 2 || got.Needs.Min != 2 {
 		t.Errorf("a DaemonSet: %d pods for %d units at least, want one on each of 2 nodes", got.Pods, got.Needs.Min)
 	}
-	a.Beating = func() bool { return false }
+	a.ControllerRuns = func() bool { return false }
 	if got = quoted(t, a, v1alpha1.QuoteAsk{}); got.Verdict != "unknown" || got.Accounts[0].Free != nil {
 		t.Errorf("nobody takes turns: %s with %v free, want unknown", got.Verdict, got.Accounts[0].Free)
 	}

@@ -157,7 +157,7 @@ func warnings(workload string, q v1alpha1.PodQuote) (out []string) {
 		text := fmt.Sprintf("pace: %s needs %s. %s", workload, pullsNeeded(a, q), outlook(a, q, notHeld))
 		out = append(out, wording.Warning(text))
 	}
-	if room := q.MaxGated - q.Gated; notHeld == "" && q.Verdict == v1alpha1.QuoteHold && q.Pods > room {
+	if capacity := q.MaxGated - q.Gated; notHeld == "" && q.Verdict == v1alpha1.QuoteHold && q.Pods > capacity {
 		out = append(out, wording.Warning(fmt.Sprintf("pace: At most %s per namespace can be held, and %d already are, so the rest of %s starts now.", prose.Plural(int(q.MaxGated), "pod"), q.Gated, workload)))
 	}
 	return out

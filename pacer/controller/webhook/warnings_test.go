@@ -81,7 +81,7 @@ func TestWarningsOfAWrite(t *testing.T) {
 			"pace: At most 1 pod per namespace can be held, and 0 already are, so the rest of deploy/web starts now."}},
 		"a typing error":               {next: makeWeb("acme/web:typo"), budget: readBudget(5), change: withoutImages, want: []string{"pace: docker.io has no acme/web:typo. Pods of deploy/web cannot start."}},
 		"a typing error, only watched": {next: makeWeb("acme/web:typo"), budget: readBudget(5), policy: shadow, change: withoutImages, want: []string{"pace: docker.io has no acme/web:typo. Pods of deploy/web cannot start."}},
-		"nobody takes turns":           {next: makeWeb(image), budget: readBudget(0), change: func(w *Webhook) { w.Beating = func() bool { return false } }},
+		"nobody takes turns":           {next: makeWeb(image), budget: readBudget(0), change: func(w *Webhook) { w.ControllerRuns = func() bool { return false } }},
 		"others are priced":            {next: makeWeb(image), budget: readBudget(0), change: func(w *Webhook) { w.prices <- struct{}{}; w.prices <- struct{}{} }},
 		"not everything seen":          {next: makeWeb(image), budget: readBudget(0), change: func(w *Webhook) { w.seen.Store(false) }},
 	}
@@ -168,7 +168,7 @@ func TestWarningsAreShort(t *testing.T) {
 	}
 }
 
-// Twelve pods, twelve nodes with room and 50 of 100 pulls left: a quarter of the pods may share a node.
+// Twelve pods, twelve nodes with capacity and 50 of 100 pulls left: a quarter of the pods may share a node.
 func TestAWarningSaysWherePodsGo(t *testing.T) {
 	t.Parallel()
 	never := shop.Policy()

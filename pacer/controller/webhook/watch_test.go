@@ -21,7 +21,7 @@ func TestWhatIsHeldIsCounted(t *testing.T) {
 	t.Parallel()
 	held := &gatedPods{pods: inspect.Index[string, types.UID, bool]{}}
 	elsewhere := func(p *corev1.Pod) { p.Namespace = "other" }
-	released := func(p *corev1.Pod) { gate.Release(p, gate.Letting{}) }
+	released := func(p *corev1.Pod) { gate.Release(p, gate.ReleaseOptions{}) }
 	steps := []struct {
 		name string
 		do   func()
@@ -55,7 +55,7 @@ func BenchmarkAdmit(b *testing.B) {
 				objects = append(objects, shop.Pod(i, func(p *corev1.Pod) { p.UID = types.UID(fmt.Sprint(i)) }))
 			}
 			a := makeWebhook(b, objects...)
-			a.Beat = func() time.Time { return shop.Start }
+			a.LastCycle = func() time.Time { return shop.Start }
 			for i := range 1000 {
 				node := shop.Node(fmt.Sprint("node-", i))
 				node.Status.Images = []corev1.ContainerImage{{Names: []string{"docker.io/acme/web:1"}}}

@@ -2,7 +2,7 @@
 // new ones wait, holds the deletion or eviction of a pod whose replacement could not pull, records who gave an order, warns what
 // starting pods costs, and keeps foreign mutations out of releases.
 //
-// It refuses nothing but such a deletion or eviction, lets nothing go, and changes nothing when it is in doubt.
+// It denies only such a deletion or eviction, and releases nothing. If it lacks a fact, it admits the object unchanged.
 package webhook
 
 import (
@@ -44,14 +44,14 @@ type Options struct {
 	Cache  cache.Cache
 	Scheme *runtime.Scheme
 	Clock  clock.PassiveClock
-	// Namespace is Pace's own. What its service accounts write is no order or wish of a person.
+	// Namespace is Pace's own. Writes of its service accounts are never taken for a user's change.
 	Namespace string
-	// Beating reports whether the controller completes turns. If not, nobody would let a held pod go, so none is
-	// held.
-	Beating func() bool
-	// Beat returns when the controller last completed a turn, as seen here. Zero: not known. If it is nil, no pod starts
-	// without a turn.
-	Beat func() time.Time
+	// ControllerRuns reports whether the controller completes cycles. Otherwise no pod is held, because none would be
+	// released.
+	ControllerRuns func() bool
+	// LastCycle returns when the controller last completed a cycle, as seen here. Zero: not known. If it is nil, no pod starts
+	// without a cycle.
+	LastCycle func() time.Time
 	// Refusals returns the controller's report of where it has suspended holds. It may be nil.
 	Refusals func() string
 	// Manifests returns how many manifests an image has. v1alpha1.NoImage: the registry does not have it. 0: not

@@ -32,7 +32,7 @@ func (w *Webhook) deployment(ctx context.Context, req admission.Request) admissi
 	var warnings []string
 	if w.own(req) {
 		// The controller only asks, and the webhook changes the fields. So they still belong to whoever wrote them.
-		gate.Obey(next)
+		gate.ApplyRequest(next)
 	} else {
 		warnings = w.guard(ctx, old, next)
 	}
@@ -61,7 +61,7 @@ func (w *Webhook) guard(ctx context.Context, old, next *appsv1.Deployment) (warn
 		if verdict.Reason == core.Recreate && !w.pullsFirst(ctx, next) {
 			warnings = append(warnings, fmt.Sprintf("pace: deploy/%s has strategy Recreate, which deletes all pods first. Pace therefore never holds the new pods, and the registry may throttle their pulls.", next.Name))
 		}
-		if verdict.Hold && w.Beating() && w.keepsOldPods(ctx, next, verdict) {
+		if verdict.Hold && w.ControllerRuns() && w.keepsOldPods(ctx, next, verdict) {
 			impose, strategy, deadline = true, true, nil
 			if verdict.Pause && old != nil && !next.Spec.Paused {
 				strategy, pausedUntil = false, cmp.Or(pausedUntil, w.Clock.Now().Add(verdict.MaxHold))
@@ -69,7 +69,7 @@ func (w *Webhook) guard(ctx context.Context, old, next *appsv1.Deployment) (warn
 		}
 	}
 	if impose && !w.suspensions.has(next.Namespace) && next.Spec.Strategy.Type == appsv1.RollingUpdateDeploymentStrategyType && gate.Possible(next) {
-		gate.Impose(next, strategy, deadline)
+		gate.Override(next, strategy, deadline)
 		if !pausedUntil.IsZero() {
 			gate.Pause(next, pausedUntil)
 		}
@@ -85,7 +85,7 @@ func (w *Webhook) judgeRollout(ctx context.Context, d *appsv1.Deployment) rulese
 	}
 	c := ruleset.DeploymentCase(d, ns)
 	verdict := rules.Judge(c)
-	if w.Beat != nil && rules.MayPass(c, verdict) && w.passes.allows(c.PodsToStart(), rules.Needs(&c.Pod.Spec, ns.Labels)) {
+	if w.LastCycle != nil && rules.MayPass(c, verdict) && w.passes.allows(c.PodsToStart(), rules.Needs(&c.Pod.Spec, ns.Labels)) {
 		return ruleset.Verdict{Reason: core.Budget}
 	}
 	return verdict

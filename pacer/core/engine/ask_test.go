@@ -94,7 +94,7 @@ func anyWorld(t *rapid.T) []Event {
 			g.Follow = &Follow{MinNodes: 3, EachZone: rapid.Bool().Draw(t, "each zone")}
 		}
 		if pool.Growth != nil {
-			g.Room = &Room{Pods: 2, Nodes: 2}
+			g.Capacity = &Capacity{Pods: 2, Nodes: 2}
 		}
 		events = append(events, Event{Group: &g})
 	}
@@ -107,7 +107,7 @@ func anyEvent(t *rapid.T, now time.Time) Event {
 	account := rapid.SampledFrom([]core.AccountID{hub, "quay"}).Draw(t, "account")
 	switch rapid.IntRange(0, 13).Draw(t, "event") {
 	case 0, 1, 2:
-		return Event{Reading: &Reading{Account: account, Observation: quota.Observation{SentAt: now, Status: 200, Header: quota.Header{
+		return Event{ProbeResult: &ProbeResult{Account: account, Observation: quota.Observation{SentAt: now, Status: 200, Header: quota.Header{
 			Limit: 20, HasLimit: true, Remaining: core.Units(rapid.IntRange(0, 20).Draw(t, "remaining")), HasRemaining: true, Window: time.Hour,
 		}}}}
 	case 3:
@@ -169,7 +169,7 @@ func fillCaches(c *cluster) {
 	for _, g := range c.sortedGroups() {
 		c.uses(g)
 		c.resolveUses(g.Back)
-		c.nodesWithRoom(g.Pool, g.Size)
+		c.nodesWithCapacity(g.Pool, g.Size)
 		g.occupiedNodes()
 		c.topologyOf(g).neighboursOf(g)
 	}

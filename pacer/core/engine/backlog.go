@@ -9,16 +9,16 @@ import (
 	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
 )
 
-// When thousands of workloads wait for one account, a turn can serve only the first few. Those far behind are its backlog:
-// the turn counts and explains them, and looks for no nodes.
+// When thousands of workloads wait for one account, a cycle can serve only the first few. Those far behind are its backlog:
+// the cycle counts and explains them, and looks for no nodes.
 //
-// Example: 2,000 workloads of a namespace wait, and no node with room has their images. 3 units are free. Each needs a unit, so
-// only the first 4 in the order of release can change. The turn plans 35 of them, and 1,965 are backlog.
+// Example: 2,000 workloads of a namespace wait, and no node with capacity has their images. 3 units are free. Each needs a unit, so
+// only the first 4 in the order of release can change. The cycle plans 35 of them, and 1,965 are backlog.
 
 // plannedBeyondQuota is how many more groups of a queue are planned than there are free units.
 const plannedBeyondQuota = 32
 
-// mostWithoutBacklog is how many groups may wait in all before a turn saves itself that work.
+// mostWithoutBacklog is how many groups may wait in all before a cycle saves itself that work.
 const mostWithoutBacklog = 64
 
 // backlogged is a group in the backlog.
@@ -27,7 +27,7 @@ type backlogged struct {
 	account    *accountState
 	oldestHeld stamp.Time
 	price      core.Units // of its images on one node
-	room       int        // how many of its pods the roomiest node takes; 0: none has room
+	capacity   int        // how many of its pods the roomiest node takes; 0: none has capacity
 	firstNodes int        // how many more nodes it needs before any workload spreads further
 	// unitsPerPod estimates the rank that it would have as a candidate. It is 0 once only its age counts.
 	unitsPerPod float64
@@ -36,8 +36,8 @@ type backlogged struct {
 // need returns what that many pods of the group cost on the fewest nodes.
 func (b *backlogged) need(pods int) core.Units {
 	nodes := max(b.firstNodes, 1)
-	if b.room > 0 {
-		nodes = max(nodes, placement.PerNode(pods, b.room))
+	if b.capacity > 0 {
+		nodes = max(nodes, placement.PerNode(pods, b.capacity))
 	}
 	return core.Units(min(pods, nodes)) * b.price
 }
@@ -103,7 +103,7 @@ func (s *snapshot) waitsForUnits(g *group) (backlogged, bool) {
 		return entry, false
 	}
 	pool := s.cluster.poolNodes(g.Pool)
-	withRoom := s.cluster.nodesWithRoom(g.Pool, g.Size)
+	withCapacity := s.cluster.nodesWithCapacity(g.Pool, g.Size)
 	uses := s.cluster.uses(g)
 	for i := range uses {
 		u := &uses[i]
@@ -120,14 +120,14 @@ func (s *snapshot) waitsForUnits(g *group) (backlogged, bool) {
 		entry.account = a
 		has := s.cluster.nodes.having(u)
 		pulling := u.pulling[0]
-		hasPlace := has.CountUpTo(1, withRoom.all)+pulling.all.CountUpTo(1, withRoom.all, pulling.failed) > 0
+		hasPlace := has.CountUpTo(1, withCapacity.all)+pulling.all.CountUpTo(1, withCapacity.all, pulling.failed) > 0
 		if !hasPlace && pool.CountUpTo(1, pool, has, pulling.all) > 0 {
 			entry.price += a.ledger.PerPull(u.image.Host(), u.manifests)
 		}
 	}
-	entry.room = withRoom.mostRoom()
+	entry.capacity = withCapacity.mostCapacity()
 	if g.Follow.PerNode > 0 {
-		entry.room = min(entry.room, g.Follow.PerNode)
+		entry.capacity = min(entry.capacity, g.Follow.PerNode)
 	}
 	entry.firstNodes = min(g.Follow.MinNodes, placement.FewestNodes)
 	for _, member := range g.revision.groups {
@@ -144,5 +144,5 @@ func waitsPlainly(g *group) bool {
 	if g.Lane != LaneNormal || g.Whole || g.Paused || g.hasWaves() {
 		return false
 	}
-	return g.goNow+g.goFirst+g.foreignGated+len(g.unbound.pods) == 0
+	return g.releaseNow+g.expedited+g.foreignGated+len(g.unbound.pods) == 0
 }

@@ -34,7 +34,7 @@ func TestABacklogIsServedByAgeAndExplained(t *testing.T) {
 	m.probe()
 	d := m.decide()
 
-	if got, want := len(m.engine.last.turn.backlog), workloads-5-plannedBeyondQuota; got != want {
+	if got, want := len(m.engine.last.cycle.backlog), workloads-5-plannedBeyondQuota; got != want {
 		t.Errorf("%d groups are in the backlog, want %d", got, want)
 	}
 	released := map[core.GroupID]bool{}
@@ -85,11 +85,11 @@ func TestScaleUpsWithoutAPlaceAreBacklog(t *testing.T) {
 		m.advance(time.Second)
 	}
 	m.advance(11 * time.Minute)
-	m.observe(Event{Reading: &Reading{Account: hub, Observation: quota.Observation{SentAt: m.now, Status: 200,
+	m.observe(Event{ProbeResult: &ProbeResult{Account: hub, Observation: quota.Observation{SentAt: m.now, Status: 200,
 		Header: quota.Header{Limit: 1, HasLimit: true, HasRemaining: true, Window: time.Hour}}}})
 	d := m.decide()
 
-	if got, want := len(m.engine.last.turn.backlog), workloads-plannedBeyondQuota; got != want {
+	if got, want := len(m.engine.last.cycle.backlog), workloads-plannedBeyondQuota; got != want {
 		t.Errorf("%d groups are in the backlog, want %d", got, want)
 	}
 	if len(d.Holds) != workloads {
@@ -102,7 +102,7 @@ func TestScaleUpsWithoutAPlaceAreBacklog(t *testing.T) {
 	}
 
 	m.observe(Event{Spare: &Spare{Node: "n0", Pods: 1}})
-	if m.decide(); len(m.engine.last.turn.backlog) > 0 {
-		t.Errorf("%d groups are in the backlog although a node with their images has room", len(m.engine.last.turn.backlog))
+	if m.decide(); len(m.engine.last.cycle.backlog) > 0 {
+		t.Errorf("%d groups are in the backlog although a node with their images has room", len(m.engine.last.cycle.backlog))
 	}
 }

@@ -46,7 +46,7 @@ func BenchmarkObservePod(b *testing.B) {
 	}
 }
 
-// BenchmarkDecideGrowing measures a turn where pods of every group found no room, in a pool that grows.
+// BenchmarkDecideGrowing measures a cycle where pods of every group found no capacity, in a pool that grows.
 func BenchmarkDecideGrowing(b *testing.B) {
 	const nodes, groups = 5000, 500
 	e, now := large(nodes, groups)
@@ -55,7 +55,7 @@ func BenchmarkDecideGrowing(b *testing.B) {
 	e.Observe(now, Event{Pool: &p})
 	for _, id := range slices.Sorted(maps.Keys(e.cluster.groups)) {
 		g := e.cluster.groups[id].Group
-		g.Room = &Room{Pods: 100, Nodes: 50}
+		g.Capacity = &Capacity{Pods: 100, Nodes: 50}
 		e.Observe(now, Event{Group: &g})
 		for i := range 5 {
 			e.Observe(now, Event{Pod: &Pod{ID: core.PodID(fmt.Sprintf("%s-w%d", id, i)), Group: id, Phase: PodUnbound, Created: now, ReleasedAt: now}})
@@ -66,7 +66,7 @@ func BenchmarkDecideGrowing(b *testing.B) {
 	}
 }
 
-// BenchmarkDecideHeldNodes measures a turn with that many held nodes. Each pulls five images, and the units pay for a
+// BenchmarkDecideHeldNodes measures a cycle with that many held nodes. Each pulls five images, and the units pay for a
 // few of them.
 func BenchmarkDecideHeldNodes(b *testing.B) {
 	for _, held := range []int{500, 5000} {

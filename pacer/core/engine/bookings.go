@@ -108,32 +108,32 @@ func (b *bookings) noteServed(now time.Time, g *group, p *pod, served Served) {
 	case core.Budget:
 		b.fair.Serve(g.Class, g.Namespace, float64(units)/float64(max(served.Of, 1)), g.Weight)
 	case core.FailOpen, core.Hopeless, core.HoldExpired, core.Override:
-		if !p.goNow {
-			b.delayDrips(now, g, served)
+		if !p.releaseNow {
+			b.delayForcedReleases(now, g, served)
 		}
 	}
 }
 
-// delayDrips notes that a pod was released without quota. The next one may follow when a unit has refilled, or for a held
+// delayForcedReleases notes that a pod was released without quota. The next one may follow when a unit has refilled, or for a held
 // node when all its units have.
-func (b *bookings) delayDrips(now time.Time, g *group, served Served) {
+func (b *bookings) delayForcedReleases(now time.Time, g *group, served Served) {
 	for _, c := range served.Cost {
 		a := b.cluster.accounts[c.Account]
-		if a == nil || !dripsFor(now, a, served.Reason, g.Pinned) {
+		if a == nil || !isForcedBy(now, a, served.Reason, g.Pinned) {
 			continue
 		}
 		units := 1
 		if g.Pinned {
 			units = (int(c.Units) + served.Of - 1) / max(served.Of, 1)
 		}
-		a.lastDrip = now
-		a.nextDrip = quota.Later(now, a.nextDrip).Add(time.Duration(units) * a.ledger.Refill())
+		a.lastForcedAt = now
+		a.nextForcedAt = quota.Later(now, a.nextForcedAt).Add(time.Duration(units) * a.ledger.Refill())
 	}
 }
 
-// dripsFor reports whether an account let a pod start without quota, given the Reason of the release. The Reason may also
+// isForcedBy reports whether an account let a pod start without quota, given the Reason of the release. The Reason may also
 // be that of another account.
-func dripsFor(now time.Time, a *account, reason core.Reason, pinned bool) bool {
+func isForcedBy(now time.Time, a *account, reason core.Reason, pinned bool) bool {
 	switch {
 	case a.ledger.Limit() <= 0:
 		return false

@@ -77,8 +77,8 @@ func (f *failer) fails(id core.PodID, failure feedback.Failure, failedAt time.Ti
 	f.observe(Event{Failed: failed})
 }
 
-// turn decides, checks that breakers were obeyed, and carries the decision out.
-func (f *failer) turn(t *rapid.T) Decision {
+// cycle decides, checks that breakers were obeyed, and carries the decision out.
+func (f *failer) cycle(t *rapid.T) Decision {
 	d := f.engine.Decide(f.now)
 	if d.At.Before(f.last) {
 		t.Fatalf("time ran backwards: %v after %v", d.At, f.last)
@@ -135,7 +135,7 @@ func anyFailure(t *rapid.T) feedback.Failure {
 }
 
 // TestBreakersWhateverFails lets pulls fail at random, with any class and at any rate. Events come twice, late or
-// never, clocks step, and the engine restarts in every state. Breakers must be obeyed in each turn, and once all is
+// never, clocks step, and the engine restarts in every state. Breakers must be obeyed in each cycle, and once all is
 // well again all pods must go.
 func TestBreakersWhateverFails(t *testing.T) {
 	t.Parallel()
@@ -158,7 +158,7 @@ func TestBreakersWhateverFails(t *testing.T) {
 			},
 			"create": func(t *rapid.T) { f.create(fmt.Sprintf("g%d", rapid.IntRange(0, 1).Draw(t, "group"))) },
 			"probe":  func(*rapid.T) { f.probe() },
-			"turn":   func(t *rapid.T) { f.turn(t) },
+			"turn":   func(t *rapid.T) { f.cycle(t) },
 			"bind":   func(t *rapid.T) { some(PodUnbound, func(id core.PodID) { f.bind(id, node()) }) },
 			"finish": func(*rapid.T) { some(PodBound, f.pulled) },
 			"fail":   func(t *rapid.T) { some(PodBound, func(id core.PodID) { f.fails(id, anyFailure(t), f.now) }) },
@@ -186,7 +186,7 @@ func TestBreakersWhateverFails(t *testing.T) {
 			},
 			"probeFails": func(t *rapid.T) {
 				status := rapid.SampledFrom([]int{0, 429, 503, 401}).Draw(t, "status")
-				f.observe(Event{Reading: &Reading{Account: hub, Observation: quota.Observation{SentAt: f.now, Status: status}}})
+				f.observe(Event{ProbeResult: &ProbeResult{Account: hub, Observation: quota.Observation{SentAt: f.now, Status: status}}})
 			},
 			"clockSteps": func(t *rapid.T) {
 				real := f.now
@@ -226,7 +226,7 @@ func (f *failer) endsWell(t *rapid.T) {
 			f.pulled(id)
 		}
 		f.probe()
-		f.turn(t)
+		f.cycle(t)
 		for i, id := range f.phase(PodUnbound, every) {
 			f.bind(id, core.NodeID(fmt.Sprintf("n%d", i%(len(f.world.Events)-2))))
 		}

@@ -54,7 +54,7 @@ func TestADecisionIsBriefWhileThereAreNoUnits(t *testing.T) {
 	m.decide()
 	m.probe()
 	brief(true, "after a reading that says the same")
-	m.observe(Event{Reading: &Reading{Account: hub, Observation: quota.Observation{SentAt: m.now, Status: 200,
+	m.observe(Event{ProbeResult: &ProbeResult{Account: hub, Observation: quota.Observation{SentAt: m.now, Status: 200,
 		Header: quota.Header{Limit: 1, HasLimit: true, Remaining: 1, HasRemaining: true, Window: time.Hour}}}})
 	brief(false, "after a reading with a unit")
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/pullpace/pace/pacer/core/engine/internal/scaleup"
 )
 
-// candidate is a group with held pods, as a turn sees it.
+// candidate is a group with held pods, as a cycle sees it.
 type candidate struct {
 	group       *group
 	index       int             // its place among the candidates, sorted by id
@@ -20,7 +20,7 @@ type candidate struct {
 	wave        wave
 	firstInLine []*pod // the pods that a person put first, while these are served
 
-	stillHeld int   // how many pods this turn has not released
+	stillHeld int   // how many pods this cycle has not released
 	granted   int   // how many it has
 	paid      int   // how many of those needed units
 	allowed   int   // how many more the constraints allowed when they were last asked
@@ -32,33 +32,33 @@ type candidate struct {
 	lacksPod    bool // see group.lacksPod
 	small       bool // it awaits new nodes, and needs few of their pulls
 
-	throttledNodes bitset.Set // where the HEAD of its pods would be throttled when the turn began
+	throttledNodes bitset.Set // where the HEAD of its pods would be throttled when the cycle began
 
 	gainIfSpread time.Duration // what packing would save if the scheduler chose the nodes of all held pods
 
 	heldNodes *heldNodes // set if the group is pinned
 
 	// targets are the nodes for pods that follow their image; nil: the scheduler chooses.
-	targets         *targets
-	packing         placement.Packing // set with targets
-	targetMemory    *targets
-	scaleUp         *growingPool    // set if its pods stay gated until new nodes are there; see findGrowth
-	lacksRoom       bool            // the open nodes do not take its pods and those that compete with them
-	nodesFor        int             // see Hold.NodesFor
-	needsOnlyRoom   bool            // see Hold.Rest
-	narrowed        bool            // see turn.narrow
-	unpacked        bool            // see Release.Unpacked
-	early           bool            // see Release.Early
-	noColdNode      bool            // no node that would have to pull has capacity
-	noTargets       bool            // no node at all has: the scheduler may find one
-	placesKept      int             // how many pods have a place, and follow once their siblings are bound; see keepPlace
-	toPreempt       int             // how many pods need no new node, because they preempt once they have quota
-	pullsKept       int             // how many of those places are on nodes that have yet to pull
-	placed          int             // how many pods got a node
-	next            *placement.Node // the node of the next pod
-	releaseTo       map[int]int     // by node index, the Release that goes there
-	awaitsStartRate bool            // a measured rate of starts has held a pod
-	awaitsReading   bool            // a new probe result is to tell where these repairs go
+	targets           *targets
+	packing           placement.Packing // set with targets
+	targetMemory      *targets
+	scaleUp           *growingPool    // set if its pods stay gated until new nodes are there; see findGrowth
+	lacksCapacity     bool            // the open nodes do not take its pods and those that compete with them
+	nodesFor          int             // see Hold.NodesFor
+	needsOnlyCapacity bool            // see Hold.Rest
+	narrowed          bool            // see cycle.narrow
+	unpacked          bool            // see Release.Unpacked
+	early             bool            // see Release.Early
+	noColdNode        bool            // no node that would have to pull has capacity
+	noTargets         bool            // no node at all has: the scheduler may find one
+	placesKept        int             // how many pods have a place, and follow once their siblings are bound; see keepPlace
+	toPreempt         int             // how many pods need no new node, because they preempt once they have quota
+	pullsKept         int             // how many of those places are on nodes that have yet to pull
+	placed            int             // how many pods got a node
+	next              *placement.Node // the node of the next pod
+	releaseTo         map[int]int     // by node index, the Release that goes there
+	awaitsStartRate   bool            // a measured rate of starts has held a pod
+	awaitsReading     bool            // a new probe result is to tell where these repairs go
 
 	seedImages []core.Image // the images that one node pulls first, for the others
 	peerImages []core.Image // the images that other nodes serve, to some nodes at a time
@@ -81,7 +81,7 @@ type wave struct {
 	pulls int
 }
 
-// growingPool is a pool in a scale-up, as a turn sees it.
+// growingPool is a pool in a scale-up, as a cycle sees it.
 type growingPool struct {
 	record  ScaleUp // as of the last decision, until askForNodes
 	seen    scaleup.Observation
@@ -90,10 +90,10 @@ type growingPool struct {
 
 func (c *candidate) awaitsNodes() bool { return c.scaleUp != nil }
 
-// expectsNodes reports whether it is worth waiting for nodes that are on their way. Pods that all have room do not wait for a node that
+// expectsNodes reports whether it is worth waiting for nodes that are on their way. Pods that all have capacity do not wait for a node that
 // is coming for others.
 func (c *candidate) expectsNodes() bool {
-	return c.awaitsNodes() && c.lacksRoom && c.scaleUp.seen.Coming && !c.scaleUp.record.ReleasesMarked()
+	return c.awaitsNodes() && c.lacksCapacity && c.scaleUp.seen.Coming && !c.scaleUp.record.ReleasesMarked()
 }
 
 // hasNextNodes reports whether the nodes are chosen on which the next pods start.

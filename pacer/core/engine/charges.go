@@ -71,13 +71,13 @@ func (p prices) addClosedNodes(charges []charge, g *group, pods int) {
 		return
 	}
 	topology := p.cluster.topologyOf(g)
-	room := topology.roomUntilNodesOpen(g)
-	if pods <= room {
+	capacity := topology.capacityUntilNodesOpen(g)
+	if pods <= capacity {
 		return
 	}
 	for i, onClosed := range p.appendImageCharges(nil, p.cluster.uses(g), topology.closed, pods) {
 		charges[i].ask.Grows = onClosed.ask.Pulls()
-		charges[i].ask.Room = room
+		charges[i].ask.Capacity = capacity
 	}
 }
 
@@ -88,11 +88,11 @@ func (p prices) appendGrowth(charges []charge, g *group, pending *pendingPods) [
 		return charges
 	}
 	growth := p.cluster.pools[g.Pool].Growth
-	room := pending.roomFor(g)
+	capacity := pending.capacityFor(g)
 	for i := range charges {
 		ask := &charges[i].ask
-		ask.Cold = min(ask.Cold, g.Room.Nodes)
-		ask.Room = room
+		ask.Cold = min(ask.Cold, g.Capacity.Nodes)
+		ask.Capacity = capacity
 		ask.Grows = slices.Contains(p.cluster.accountsOfNewNode(growth, g.use(ask.Image)), ask.Account)
 	}
 	if pending.bundles[growth] == nil {
@@ -100,7 +100,7 @@ func (p prices) appendGrowth(charges []charge, g *group, pending *pendingPods) [
 	}
 	for _, bundled := range pending.bundles[growth] {
 		if g.use(bundled.ask.Image) == nil { // otherwise it is the same pull
-			bundled.ask.Room = room
+			bundled.ask.Capacity = capacity
 			charges = append(charges, bundled)
 		}
 	}

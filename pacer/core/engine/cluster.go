@@ -30,23 +30,23 @@ type cluster struct {
 	images         imageFacts
 	evictions      evictions.History
 
-	nodes           nodeTable
-	pools           map[core.PoolID]*pool
-	groups          map[core.GroupID]*group
-	groupIndex      groupIndex
-	groupRefs       ref.Table[core.GroupID, group]
-	revisions       map[string]*revision // those with groups, and those that fail
-	workloads       map[string]*workload // those with such a revision
-	pods            podTable
-	pullingNodes    map[imageAccount]*pullingNodes
-	runs            lost.Runs[*node]
-	refusals        lost.Refusals
-	users           map[core.Image]*imageUsers
-	scaleUps        []ScaleUp // as of the last decision, sorted by pool
-	boots           bootTimes
-	lastOpenedAt    time.Time // when a node last had room for the first time
-	reviewBeliefsAt time.Time
-	stallSearch     stallSearch
+	nodes          nodeTable
+	pools          map[core.PoolID]*pool
+	groups         map[core.GroupID]*group
+	groupIndex     groupIndex
+	groupRefs      ref.Table[core.GroupID, group]
+	revisions      map[string]*revision // those with groups, and those that fail
+	workloads      map[string]*workload // those with such a revision
+	pods           podTable
+	pullingNodes   map[imageAccount]*pullingNodes
+	runs           lost.Runs[*node]
+	refusals       lost.Refusals
+	users          map[core.Image]*imageUsers
+	scaleUps       []ScaleUp // as of the last decision, sorted by pool
+	boots          bootTimes
+	lastOpenedAt   time.Time // when a node last had capacity for the first time
+	expireImagesAt time.Time
+	stallSearch    stallSearch
 
 	markedReleases map[core.GroupID]markedRelease // of the last decision
 
@@ -385,8 +385,8 @@ func (c *cluster) forgetNodeQueues() {
 	}
 }
 
-// nodesWithRoom returns the index of the nodes that have capacity for pods of a size in a pool.
-func (c *cluster) nodesWithRoom(pool core.PoolID, size Size) *spareIndex {
+// nodesWithCapacity returns the index of the nodes that have capacity for pods of a size in a pool.
+func (c *cluster) nodesWithCapacity(pool core.PoolID, size Size) *spareIndex {
 	key := podKind{pool, size}
 	known := c.spareIndexes[key]
 	if known == nil {
@@ -428,7 +428,7 @@ func (c *cluster) discouragedNodes(g *group) bitset.Set {
 		return nil
 	}
 	nodes := c.poolNodes(g.Pool)
-	if nodes.CountUpTo(1, c.nodesWithRoom(g.Pool, g.Size).all, p.discouragedSet) == 0 {
+	if nodes.CountUpTo(1, c.nodesWithCapacity(g.Pool, g.Size).all, p.discouragedSet) == 0 {
 		return nil
 	}
 	return p.discouragedSet
@@ -436,7 +436,7 @@ func (c *cluster) discouragedNodes(g *group) bitset.Set {
 
 // addsNodes reports whether an autoscaler adds nodes for pods of a group.
 func (c *cluster) addsNodes(g *group) bool {
-	if g.Room == nil {
+	if g.Capacity == nil {
 		return false
 	}
 	p := c.pools[g.Pool]
@@ -450,7 +450,7 @@ func (c *cluster) whyUnguarded(g *group) UnguardedReason {
 		growth = p.Growth
 	}
 	// An empty pool is expected to grow, but only an autoscaler that reports its requests shows that one serves it.
-	if growth != nil && !growth.Announced && !growth.Counted && (g.Room == nil || g.Room.PerNode == 0) {
+	if growth != nil && !growth.Announced && !growth.Counted && (g.Capacity == nil || g.Capacity.PerNode == 0) {
 		growth = nil
 	}
 	return WhyUnguarded(&g.Group, growth)
@@ -517,7 +517,7 @@ const longestSchedulerBackOff = 10 * time.Second
 
 // nodesComing reports whether nodes for the pods of a group are on their way.
 func (c *cluster) nodesComing(g *group) bool {
-	return c.addsNodes(g) && (g.Room.Coming > 0 || c.pools[g.Pool].Growth.Requested > 0)
+	return c.addsNodes(g) && (g.Capacity.Coming > 0 || c.pools[g.Pool].Growth.Requested > 0)
 }
 
 // uses returns the images of a group. It looks their names up again after an account came or went, or a registry told something new

@@ -8,12 +8,12 @@ import (
 )
 
 // Constraint is one kind of limit on starting pods. An engine has an ordered list of them, and pods start only if all allow
-// it. Turns, quotes and admission ask the same list, in a cluster and in the simulator.
+// it. Cycles, estimates and admission ask the same list, in a cluster and in the simulator.
 //
 // Constraints do not apply to pods that never wait: repairs, rollbacks, pods that a person released, pods whose hold has
 // expired, and pods that need no pull, unless their start counts against a limit on requests.
 //
-// A constraint keeps no state of its own. What a turn has released so far is in the Request.
+// A constraint keeps no state of its own. What a cycle has released so far is in the Request.
 type Constraint interface {
 	// Allow says how many more pods of a group may start now. It is asked twice: about the group, and again after nodes
 	// were chosen for the next pods, when [Request.Pulls] tells what they pull.
@@ -44,13 +44,13 @@ type Verdict struct {
 
 // Request asks whether pods of a group may start. It is valid only during the call.
 type Request struct {
-	turn      *turn
+	cycle     *cycle
 	candidate *candidate
 	pods      int // 0: no nodes are chosen yet
 }
 
 // Now returns the time of the decision.
-func (r Request) Now() time.Time { return r.turn.now }
+func (r Request) Now() time.Time { return r.cycle.now }
 
 // Group returns the group of the pods. Callers must not change it.
 func (r Request) Group() *Group { return &r.candidate.group.Group }
@@ -61,14 +61,14 @@ func (r Request) Pulls() []AccountPulls {
 		return nil
 	}
 	var out []AccountPulls
-	r.turn.eachPullOf(r.candidate, r.pods, func(a *accountState, pulls int) {
+	r.cycle.eachPullOf(r.candidate, r.pods, func(a *accountState, pulls int) {
 		for i := range out {
 			if out[i].Usage.state == a {
 				out[i].Pulls += pulls
 				return
 			}
 		}
-		out = append(out, AccountPulls{Usage: Usage{turn: r.turn, state: a}, Pulls: pulls})
+		out = append(out, AccountPulls{Usage: Usage{cycle: r.cycle, state: a}, Pulls: pulls})
 	})
 	return out
 }
@@ -79,9 +79,9 @@ type AccountPulls struct {
 	Pulls int
 }
 
-// Usage is an account during a turn, with the pods that the turn has released so far.
+// Usage is an account during a cycle, with the pods that the cycle has released so far.
 type Usage struct {
-	turn  *turn
+	cycle *cycle
 	state *accountState
 	// ignoredPods is how many of the waiting pods do not count against the headroom.
 	ignoredPods int
@@ -91,4 +91,4 @@ type Usage struct {
 func (u Usage) Account() *Account { return &u.state.account.Account }
 
 // InFlight returns how many pulls of the account run or are about to begin. Pulls in back-off do not count.
-func (u Usage) InFlight() int { return u.turn.snapshot.pullsInFlight(u.state) }
+func (u Usage) InFlight() int { return u.cycle.snapshot.pullsInFlight(u.state) }

@@ -10,12 +10,12 @@ import (
 type breakerConstraint struct{}
 
 func (breakerConstraint) Allow(r Request) Verdict {
-	t := r.turn
+	cy := r.cycle
 	c := r.candidate
-	if !t.snapshot.breakerOpen && t.snapshot.openBreakerOf(c.group.revision) == nil {
+	if !cy.snapshot.breakerOpen && cy.snapshot.openBreakerOf(c.group.revision) == nil {
 		return Verdict{Pods: Unbounded}
 	}
-	if reason, account := t.stoppedBy(c); reason != "" && !ignoresBreaker(c, reason) {
+	if reason, account := cy.stoppedBy(c); reason != "" && !ignoresBreaker(c, reason) {
 		return Verdict{Reason: reason, Account: account}
 	}
 	return Verdict{Pods: 1}
@@ -23,19 +23,19 @@ func (breakerConstraint) Allow(r Request) Verdict {
 
 // Reserve notes that the released pod is the one that half-open breakers try.
 func (breakerConstraint) Reserve(r Request) {
-	t := r.turn
+	cy := r.cycle
 	g := r.candidate.group
-	if t.snapshot.openBreakerOf(g.revision) != nil {
-		if t.triedRevisions == nil {
-			t.triedRevisions = map[*revision]bool{}
+	if cy.snapshot.openBreakerOf(g.revision) != nil {
+		if cy.triedRevisions == nil {
+			cy.triedRevisions = map[*revision]bool{}
 		}
-		t.triedRevisions[g.revision] = true
+		cy.triedRevisions[g.revision] = true
 	}
-	if !t.snapshot.breakerOpen {
+	if !cy.snapshot.breakerOpen {
 		return
 	}
-	for a := range t.snapshot.prices.payers(g, func(a *account) bool { return !t.snapshot.of(a).breaker.Closed() }) {
-		t.snapshot.of(a).trialGoes = true
+	for a := range cy.snapshot.prices.payers(g, func(a *account) bool { return !cy.snapshot.of(a).breaker.Closed() }) {
+		cy.snapshot.of(a).trialGoes = true
 	}
 }
 
@@ -56,14 +56,14 @@ func ignoresBreaker(c *candidate, reason core.Reason) bool {
 
 // stoppedBy returns why a circuit breaker stops a candidate, and the account that the breaker belongs to. An empty Reason
 // means that none does.
-func (t *turn) stoppedBy(c *candidate) (core.Reason, core.AccountID) {
-	if t.revisionStops(c.group.revision) {
+func (cy *cycle) stoppedBy(c *candidate) (core.Reason, core.AccountID) {
+	if cy.revisionStops(c.group.revision) {
 		return core.ImageFailing, ""
 	}
-	if !t.snapshot.breakerOpen {
+	if !cy.snapshot.breakerOpen {
 		return "", ""
 	}
-	for a := range t.snapshot.prices.payers(c.group, t.accountStops) {
+	for a := range cy.snapshot.prices.payers(c.group, cy.accountStops) {
 		return core.BreakerOpen, a.ID
 	}
 	return "", ""
@@ -86,46 +86,46 @@ func (a *accountState) isPaused() bool {
 }
 
 // accountStops reports whether the breaker of an account lets no pod start now.
-func (t *turn) accountStops(a *account) bool {
-	state := t.snapshot.of(a)
+func (cy *cycle) accountStops(a *account) bool {
+	state := cy.snapshot.of(a)
 	breaker := &state.breaker
 	if !state.isPaused() {
 		return false
 	}
-	if state.trialGoes || breaker.State == feedback.Paused || !breaker.MayTry(t.now, a.headTells(t.now)) {
+	if state.trialGoes || breaker.State == feedback.Paused || !breaker.MayTry(cy.now, a.headTells(cy.now)) {
 		return true
 	}
-	return !state.trialServed && t.cluster.trialRuns(t.now, a.trial)
+	return !state.trialServed && cy.cluster.trialRuns(cy.now, a.trial)
 }
 
 // outOfReach reports whether a breaker stops a candidate for another reason than the rate limit. Then even pods that
 // cannot wait for quota must wait.
-func (t *turn) outOfReach(c *candidate) bool {
-	switch reason, account := t.stoppedBy(c); reason {
+func (cy *cycle) outOfReach(c *candidate) bool {
+	switch reason, account := cy.stoppedBy(c); reason {
 	case "":
 		return false
 	case core.ImageFailing:
 		return true
 	default:
-		return t.snapshot.named(account).breaker.Cause.Class != feedback.Throttled
+		return cy.snapshot.named(account).breaker.Cause.Class != feedback.Throttled
 	}
 }
 
 // revisionStops reports whether the pause of a revision lets no pod of it start now. If none of its pods fails any more, as after a
 // person has deleted them, one may try at once.
-func (t *turn) revisionStops(r *revision) bool {
-	breaker := t.snapshot.openBreakerOf(r)
+func (cy *cycle) revisionStops(r *revision) bool {
+	breaker := cy.snapshot.openBreakerOf(r)
 	switch {
 	case breaker == nil:
 		return false
-	case t.triedRevisions[r] || t.cluster.trialRuns(t.now, r.trial):
+	case cy.triedRevisions[r] || cy.cluster.trialRuns(cy.now, r.trial):
 		return true
 	case r.failingPodCount() == 0:
 		return false
 	case !r.unproven:
 		return true
-	case t.now.Before(breaker.Until):
-		t.wakeAt(breaker.Until)
+	case cy.now.Before(breaker.Until):
+		cy.wakeAt(breaker.Until)
 		return true
 	}
 	return false

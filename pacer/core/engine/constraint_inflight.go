@@ -14,8 +14,8 @@ import (
 type inFlightConstraint struct{}
 
 func (inFlightConstraint) Allow(r Request) Verdict {
-	t := r.turn
-	if !t.snapshot.boundsPulls {
+	cy := r.cycle
+	if !cy.snapshot.boundsPulls {
 		return Verdict{Pods: Unbounded}
 	}
 	for _, next := range r.Pulls() {
@@ -28,21 +28,21 @@ func (inFlightConstraint) Allow(r Request) Verdict {
 			continue
 		}
 		hold := Verdict{Reason: core.RegistryBusy, Account: a.account.ID}
-		if learned && t.now.Before(a.account.learner.NotBefore()) {
+		if learned && cy.now.Before(a.account.learner.NotBefore()) {
 			hold.RetryAt = a.account.learner.NotBefore()
 			return hold
 		}
 		// Pods that need more pulls than the bound start when nothing else is in flight.
-		if inFlight := t.snapshot.pullsInFlight(a) + t.snapshot.delayedPullsOf(a, r.candidate.group); inFlight > 0 && inFlight+next.Pulls > bound {
-			hold.RetryAt = t.now.Add(TurnIdle) // stuck pulls stop counting without an event
-			t.expireAt(t.now)
+		if inFlight := cy.snapshot.pullsInFlight(a) + cy.snapshot.delayedPullsOf(a, r.candidate.group); inFlight > 0 && inFlight+next.Pulls > bound {
+			hold.RetryAt = cy.now.Add(CycleIdle) // stuck pulls stop counting without an event
+			cy.expireAt(cy.now)
 			return hold
 		}
 	}
 	return Verdict{Pods: 1}
 }
 
-func (inFlightConstraint) Reserve(Request) {} // the turn counts the pulls of released pods
+func (inFlightConstraint) Reserve(Request) {} // the cycle counts the pulls of released pods
 
 // Headroom lets as many pods pass as may pull at once. None pass while the registry is strained or fails: the successors of pods
 // that were moved need the gate to reach their node.
@@ -52,14 +52,14 @@ func (inFlightConstraint) Headroom(u Usage) core.Units {
 	if a.learned != nil && a.learned.InFlight > 0 && a.account.MaxInFlight == 0 {
 		pulls /= 2 // a measured bound may stand for a rate, and ungated pods begin their pulls all at once
 	}
-	isDelayed := func(p *pull) bool { return p.isDelayed(u.turn.snapshot.prices.now) }
+	isDelayed := func(p *pull) bool { return p.isDelayed(u.cycle.snapshot.prices.now) }
 	switch {
 	case a.account.MaxInFlight > 0 && slices.ContainsFunc(a.account.pulls, isDelayed):
 		return 0 // admission cannot tell whom these pulls count against
 	case !a.supply.Serves(), a.account.Learn && !a.supply.QuietFor(time.Minute):
 		return 0
 	case pulls == Unbounded && a.learned != nil:
-		pulls = u.turn.cluster.manyPulls()
+		pulls = u.cycle.cluster.manyPulls()
 	case pulls == Unbounded:
 		return Unbounded
 	}

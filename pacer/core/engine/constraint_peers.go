@@ -31,9 +31,9 @@ func (peersConstraint) Allow(r Request) Verdict {
 	if len(c.seedImages) == 0 && len(c.peerImages) == 0 {
 		return Verdict{Pods: Unbounded}
 	}
-	waits, retryAt := r.turn.waitsForSeeds(c)
+	waits, retryAt := r.cycle.waitsForSeeds(c)
 	if !waits {
-		if pods := r.turn.podsFromPeers(c); pods > 0 {
+		if pods := r.cycle.podsFromPeers(c); pods > 0 {
 			return Verdict{Pods: pods, RetryAt: retryAt}
 		}
 	}
@@ -47,10 +47,10 @@ func (peersConstraint) Reserve(r Request) {
 		image := c.charges[i].ask.Image
 		spreads := slices.Contains(c.peerImages, image)
 		if spreads || slices.Contains(c.seedImages, image) {
-			r.turn.firstPullsOf(image).nodes += r.pods
+			r.cycle.firstPullsOf(image).nodes += r.pods
 		}
 		if spreads {
-			r.turn.snapshot.of(c.charges[i].account).fromPeers += r.pods
+			r.cycle.snapshot.of(c.charges[i].account).fromPeers += r.pods
 		}
 	}
 }
@@ -61,24 +61,24 @@ func (peersConstraint) Headroom(Usage) core.Units { return Unbounded }
 func (peersConstraint) Gates(*Group) bool { return false }
 
 // firstPullsOf finds out how far an image is.
-func (t *turn) firstPullsOf(image core.Image) *firstPulls {
-	if known := t.firstPulls[image]; known != nil {
+func (cy *cycle) firstPullsOf(image core.Image) *firstPulls {
+	if known := cy.firstPulls[image]; known != nil {
 		return known
 	}
-	if t.firstPulls == nil {
-		t.firstPulls = map[core.Image]*firstPulls{}
+	if cy.firstPulls == nil {
+		cy.firstPulls = map[core.Image]*firstPulls{}
 	}
-	first := &firstPulls{since: stamp.Of(t.now)}
-	t.firstPulls[image] = first
-	for _, a := range t.cluster.accountList {
-		for running := range t.cluster.pullsOf(image, a) {
+	first := &firstPulls{since: stamp.Of(cy.now)}
+	cy.firstPulls[image] = first
+	for _, a := range cy.cluster.accountList {
+		for running := range cy.cluster.pullsOf(image, a) {
 			if !running.hasFailed() {
 				first.nodes++
 				first.since = min(first.since, running.startedAt)
 			}
 		}
 	}
-	for _, g := range t.cluster.groupsThatAre(withoutNodes) {
+	for _, g := range cy.cluster.groupsThatAre(withoutNodes) {
 		if len(g.unbound.pods) == 0 || g.use(image) == nil {
 			continue
 		}
@@ -94,19 +94,19 @@ func (t *turn) firstPullsOf(image core.Image) *firstPulls {
 
 // findSeeds finds the images that one node should pull first, so that it serves them to the others. That saves pulls if
 // an account has not the units for all nodes. Images that nodes serve already go to some nodes at a time.
-func (t *turn) findSeeds(c *candidate) {
+func (cy *cycle) findSeeds(c *candidate) {
 	var seeds []core.Image
-	prices := t.snapshot.prices
+	prices := cy.snapshot.prices
 	for i := range c.charges {
 		ask := &c.charges[i].ask
 		a := c.charges[i].account
-		if !a.ledger.Shares() || t.cluster.images.isExempt(ask.Image, a) {
+		if !a.ledger.Shares() || cy.cluster.images.isExempt(ask.Image, a) {
 			continue
 		}
 		if from := prices.othersServeFrom(ask.Image, a); from != stamp.Never && from > prices.now {
-			t.expireAt(from.Time()) // pulls are cheaper from then on
+			cy.expireAt(from.Time()) // pulls are cheaper from then on
 		}
-		state := t.snapshot.of(a)
+		state := cy.snapshot.of(a)
 		if c.group.Whole || state.unlimited || !ask.Pulls() {
 			continue
 		}
@@ -121,21 +121,21 @@ func (t *turn) findSeeds(c *candidate) {
 		}
 	}
 	if len(seeds) > 0 {
-		t.addDemand(c, -1)
+		cy.addDemand(c, -1)
 		c.seedImages = seeds
-		t.addDemand(c, 1)
+		cy.addDemand(c, 1)
 	}
 }
 
 // waitsForSeeds reports whether the images that a candidate lacks are on their way to a node that will serve them.
-func (t *turn) waitsForSeeds(c *candidate) (waits bool, retryAt time.Time) {
+func (cy *cycle) waitsForSeeds(c *candidate) (waits bool, retryAt time.Time) {
 	for _, image := range c.seedImages {
-		if since, arrived := t.cluster.nodes.firstSeen[image]; arrived {
+		if since, arrived := cy.cluster.nodes.firstSeen[image]; arrived {
 			retryAt = quota.Earlier(retryAt, since.Add(servedAfter).Time())
 			continue
 		}
-		first := t.firstPullsOf(image)
-		if waited := stamp.Of(t.now).Sub(first.since); first.nodes <= int(waited/seedPatience) {
+		first := cy.firstPullsOf(image)
+		if waited := stamp.Of(cy.now).Sub(first.since); first.nodes <= int(waited/seedPatience) {
 			return false, retryAt
 		}
 		retryAt = quota.Earlier(retryAt, first.since.Add(time.Duration(first.nodes)*seedPatience).Time())
@@ -144,19 +144,19 @@ func (t *turn) waitsForSeeds(c *candidate) (waits bool, retryAt time.Time) {
 }
 
 // podsFromPeers returns how many more pods of a candidate may get its images from other nodes now.
-func (t *turn) podsFromPeers(c *candidate) int {
+func (cy *cycle) podsFromPeers(c *candidate) int {
 	pods := Unbounded
 	for i := range c.charges {
 		image := c.charges[i].ask.Image
-		a := t.snapshot.of(c.charges[i].account)
+		a := cy.snapshot.of(c.charges[i].account)
 		if !slices.Contains(c.peerImages, image) {
 			continue
 		}
 		if a.account.Settings.Peers { // a mirror can serve all at once
-			sources := t.cluster.nodes.imageNodes[image].Count(t.cluster.nodes.alive)
-			pods = min(pods, pullsPerSource*sources-t.firstPullsOf(image).nodes)
+			sources := cy.cluster.nodes.imageNodes[image].Count(cy.cluster.nodes.alive)
+			pods = min(pods, pullsPerSource*sources-cy.firstPullsOf(image).nodes)
 		}
-		if !a.peersProven && (a.account.Settings.Peers || a.account.headTells(t.now)) {
+		if !a.peersProven && (a.account.Settings.Peers || a.account.headTells(cy.now)) {
 			pods = min(pods, max(unprovenPulls, int(a.freeAtStart))-a.fromPeers)
 		}
 	}

@@ -10,7 +10,7 @@ import (
 type startRateConstraint struct{}
 
 func (startRateConstraint) Allow(r Request) Verdict {
-	t := r.turn
+	cy := r.cycle
 	c := r.candidate
 	allowed := Unbounded
 	for i := range c.charges {
@@ -22,9 +22,9 @@ func (startRateConstraint) Allow(r Request) Verdict {
 		if c.startsOf(charge, r.pods) == 0 {
 			continue
 		}
-		a := t.snapshot.of(charge.account)
+		a := cy.snapshot.of(charge.account)
 		a.awaited = true
-		if due := a.account.startRate.Due(t.now, a.startsToCome+1); due.After(t.now) {
+		if due := a.account.startRate.Due(cy.now, a.startsToCome+1); due.After(cy.now) {
 			c.awaitsStartRate = true
 			return Verdict{Reason: core.RegistryBusy, Account: a.account.ID, RetryAt: due}
 		}
@@ -32,15 +32,15 @@ func (startRateConstraint) Allow(r Request) Verdict {
 	return Verdict{Pods: allowed}
 }
 
-func (startRateConstraint) Reserve(Request) {} // the turn counts the starts of released pods
+func (startRateConstraint) Reserve(Request) {} // the cycle counts the starts of released pods
 
 // Headroom lets half of the starts pass that the registry serves at once, because admission does not see those of the last seconds.
 func (startRateConstraint) Headroom(u Usage) core.Units {
 	a := u.state
-	if a.account.measuredStartRate(u.turn.now) == nil {
+	if a.account.measuredStartRate(u.cycle.now) == nil {
 		return Unbounded
 	}
-	return core.Units(max(0, a.account.startRate.Free(u.turn.now)-a.startsToCome)/2) * quota.MaxPerPull
+	return core.Units(max(0, a.account.startRate.Free(u.cycle.now)-a.startsToCome)/2) * quota.MaxPerPull
 }
 
 func (startRateConstraint) Gates(*Group) bool { return false }

@@ -33,12 +33,12 @@ func (waveConstraint) Headroom(Usage) core.Units { return Unbounded }
 
 func (waveConstraint) Gates(g *Group) bool { return g.hasWaves() }
 
-// waveOf returns how many pods of a candidate may be released in a turn. Call it when it is known whether they follow their
+// waveOf returns how many pods of a candidate may be released in a cycle. Call it when it is known whether they follow their
 // image.
 //
 // Example: waves of 10 nodes, and 4 pods pull on 2 nodes. If the scheduler chooses the nodes, 6 more pods may start. If the
 // pods follow their image, 8 more nodes may pull.
-func (t *turn) waveOf(c *candidate) wave {
+func (cy *cycle) waveOf(c *candidate) wave {
 	g := c.group
 	w := wave{places: Unbounded, pulls: Unbounded}
 	if g.AtOnce > 0 && g.Waves.Size <= 0 {
@@ -48,7 +48,7 @@ func (t *turn) waveOf(c *candidate) wave {
 	if g.Whole || g.Lane == LaneRollback || !g.hasWaves() {
 		return w
 	}
-	released, ungated := t.cluster.unbound(g, t.now)
+	released, ungated := cy.cluster.unbound(g, cy.now)
 	pulling := released + ungated + len(g.bound.pods)
 	switch {
 	case g.Together: // a stand-in that got no pod stays until the last one is released, so it must not keep that one waiting
@@ -58,19 +58,19 @@ func (t *turn) waveOf(c *candidate) wave {
 	}
 	size := g.Waves.Size
 	if size > 0 && g.Waves.By != "Node" && g.Waves.By != "" {
-		cold := t.coldByDomain(g)
+		cold := cy.coldByDomain(g)
 		nodes := slices.Concat(cold[:min(size, len(cold))]...)
 		size = len(nodes)
 		w.nodes = nodes[:min(len(nodes), maxPreferred)]
 		if c.targets != nil && size > 0 {
-			c.targets.listed.AddAll(t.cluster.nodes.alive.Without(t.cluster.nodes.setOf(nodes)))
+			c.targets.listed.AddAll(cy.cluster.nodes.alive.Without(cy.cluster.nodes.setOf(nodes)))
 		}
 	}
 	size = core.SmallerLimit(size, g.ownWaves().Size)
 	switch {
 	case size <= 0:
 	case c.targets != nil:
-		w.pulls = max(0, size-c.unboundPods-t.nodesPulling(g))
+		w.pulls = max(0, size-c.unboundPods-cy.nodesPulling(g))
 	default:
 		w.places = min(w.places, max(0, size-pulling))
 		w.reason = core.WaveFull
@@ -85,7 +85,7 @@ func (t *turn) waveOf(c *candidate) wave {
 }
 
 // nodesPulling counts the nodes that pull for a group, or will when its released pods arrive.
-func (t *turn) nodesPulling(g *group) int {
+func (cy *cycle) nodesPulling(g *group) int {
 	var nodes bitset.Set
 	for _, p := range g.bound.pods {
 		if len(p.pulls) > 0 {
@@ -93,7 +93,7 @@ func (t *turn) nodesPulling(g *group) int {
 		}
 	}
 	for n := range g.inbound {
-		if missingOn(n, t.cluster.uses(g)) {
+		if missingOn(n, cy.cluster.uses(g)) {
 			nodes.Add(n.index)
 		}
 	}
@@ -101,10 +101,10 @@ func (t *turn) nodesPulling(g *group) int {
 }
 
 // coldByDomain lists, for each zone or egress group, the nodes that lack an image.
-func (t *turn) coldByDomain(g *group) [][]core.NodeID {
+func (cy *cycle) coldByDomain(g *group) [][]core.NodeID {
 	byName := map[string][]core.NodeID{}
-	uses := t.cluster.uses(g)
-	for n := range t.cluster.nodes.each(t.cluster.poolNodes(g.Pool)) {
+	uses := cy.cluster.uses(g)
+	for n := range cy.cluster.nodes.each(cy.cluster.poolNodes(g.Pool)) {
 		if n.Coming || !missingOn(n, uses) {
 			continue
 		}

@@ -43,7 +43,7 @@ func (list constraints) allow(r Request) Verdict {
 	for _, constraint := range list {
 		v := constraint.Allow(r)
 		if !v.RetryAt.IsZero() {
-			r.turn.wakeAt(v.RetryAt)
+			r.cycle.wakeAt(v.RetryAt)
 		}
 		if v.Pods <= 0 {
 			return v
@@ -56,8 +56,8 @@ func (list constraints) allow(r Request) Verdict {
 
 // release releases n pods of a candidate to the nodes that were chosen for them, if all constraints allow it, and returns
 // what they may cost. Otherwise it notes why they wait.
-func (list constraints) release(t *turn, c *candidate, n int) (units core.Units, released bool) {
-	request := Request{turn: t, candidate: c, pods: n}
+func (list constraints) release(cy *cycle, c *candidate, n int) (units core.Units, released bool) {
+	request := Request{cycle: cy, candidate: c, pods: n}
 	v := list.allow(request)
 	if v.Pods <= 0 {
 		c.hold(v.Reason, cmp.Or(v.Account, c.blockedOn))
@@ -69,18 +69,18 @@ func (list constraints) release(t *turn, c *candidate, n int) (units core.Units,
 	for _, cost := range c.costOf(n) {
 		units += cost.Units
 	}
-	t.release(c, n, cmp.Or(v.Reason, core.Budget))
+	cy.release(c, n, cmp.Or(v.Reason, core.Budget))
 	return units, true
 }
 
 // releaseAnywhere releases the next pods of a candidate, and leaves their nodes to the scheduler. Pods that cost units are
 // released one by one, so that namespaces take turns.
-func (list constraints) releaseAnywhere(t *turn, c *candidate) (units core.Units, released bool) {
-	n := min(t.releasable(c), c.allowed)
+func (list constraints) releaseAnywhere(cy *cycle, c *candidate) (units core.Units, released bool) {
+	n := min(cy.releasable(c), c.allowed)
 	if c.grows() || len(c.costOf(n)) > 0 {
 		n = 1
 	}
-	return list.release(t, c, n)
+	return list.release(cy, c, n)
 }
 
 func (list constraints) headroom(u Usage) core.Units {

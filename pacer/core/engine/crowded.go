@@ -20,7 +20,7 @@ type Crowded struct {
 }
 
 // Crowded lists the workloads that Pace has packed beyond a sound spread, those with the largest part on one node first. It looks at
-// every pod, so call it once a minute and not each turn.
+// every pod, so call it once a minute and not each cycle.
 func (e *Engine) Crowded(now time.Time) (crowded []Crowded) {
 	d := newDistribution(e.snapshotAt(now))
 	for g := range e.cluster.reschedulingGroups() {
@@ -50,7 +50,7 @@ func (d *distribution) crowding() (Crowded, bool) {
 	c := Crowded{Workload: g.Workload, Account: g.firstAccount(), Pods: d.pods, Fullest: fullest, Nodes: len(d.used), Spread: len(d.used)}
 	wanted := max(placement.PerNode(d.pods, sound), c.Nodes+1)
 	hasEmptierNode := false
-	for i := range d.withRoom(d.snapshot.cluster.poolNodes(g.Pool)) {
+	for i := range d.withCapacity(d.snapshot.cluster.poolNodes(g.Pool)) {
 		hasEmptierNode = hasEmptierNode || d.running[i] <= fullest-2
 		if d.running[i] == 0 {
 			c.Spread++

@@ -8,14 +8,14 @@ import (
 	"github.com/pullpace/pace/pacer/core/quota"
 )
 
-// Decision is the answer of one turn. It changes nothing by itself: for each pod that it releases, the caller
+// Decision is the answer of one cycle. It changes nothing by itself: for each pod that it releases, the caller
 // observes a Booking first, and then writes. The same holds for each Eviction.
 type Decision struct {
 	ID       string    `json:"id"` // names the decision in release marks, Events and traces
 	At       time.Time `json:"at"`
 	Releases []Release `json:"releases,omitempty"` // sorted by the order of release, as are Holds
 	Holds    []Hold    `json:"holds,omitempty"`
-	// Probes are the readings wanted, sorted by the time when each is due.
+	// Probes are the probe results wanted, sorted by the time when each is due.
 	Probes []Probe `json:"probes,omitempty"`
 	// Wake is when to decide again if nothing is observed before. It is never zero while something is held.
 	Wake     time.Time `json:"wake,omitzero"`
@@ -72,8 +72,8 @@ type Release struct {
 	Node core.NodeID `json:"node,omitempty"`
 	// Nodes are preferred after Node, best first.
 	Nodes []core.NodeID `json:"nodes,omitempty"`
-	// Only says that the pods are nominated for Node: a preference alone may not bring them there.
-	Only bool `json:"only,omitempty"`
+	// Nominate says that the pods are nominated for Node: a preference alone may not bring them there.
+	Nominate bool `json:"only,omitempty"`
 	// Cost is the most that the release may cost, sorted by account.
 	Cost []Cost `json:"cost,omitempty"`
 	// Rank is 1 if the first of the pods has no sibling on Node, 2 if it has one, and so on. It is 0 if no scale-down chooses among
@@ -81,10 +81,10 @@ type Release struct {
 	Rank int `json:"-"`
 	// Concentrates says that the pods pack their workload on Node beyond a sound spread. It is in no trace.
 	Concentrates bool `json:"-"`
-	// Unpacked says that the pods share Node only because the cluster has no other room, as they would without Pace. They are not
+	// Unpacked says that the pods share Node only because the cluster has no other capacity, as they would without Pace. They are not
 	// [Pod.Placed], so their workload is not reported as [Crowded]. It is in no trace.
 	Unpacked bool `json:"-"`
-	// Early says that the pods must reach the scheduler before those of later releases, which could take their room. It is in no trace.
+	// Early says that the pods must reach the scheduler before those of later releases, which could take their capacity. It is in no trace.
 	Early bool `json:"-"`
 	// ReservesOnly says that the stand-ins of held deletions should not pre-pull, because the replacements would pay for their images
 	// again. It is in no trace.
@@ -134,8 +134,8 @@ type Hold struct {
 	// NotPlaced says that the scheduler alone chooses the nodes of the pods, so that each is priced as if it pulled. It is
 	// in no trace.
 	NotPlaced bool `json:"-"`
-	// Rest says that the pods of a rollout lack only room, and that the quota covers all of it; see [Release.Rest]. Old pods that
-	// leave make room sooner than an autoscaler does. It is in no trace.
+	// Rest says that the pods of a rollout lack only capacity, and that the quota covers all of it; see [Release.Rest]. Old pods that
+	// leave make capacity sooner than an autoscaler does. It is in no trace.
 	Rest bool `json:"-"`
 }
 
@@ -152,7 +152,7 @@ func (d *Decision) NodeRequests() (pods map[core.GroupID]int) {
 	return pods
 }
 
-// IgnoredRequest is a pool to which no node came for marked pods. Until then, pods that find no room there are released at once.
+// IgnoredRequest is a pool to which no node came for marked pods. Until then, pods that find no capacity there are released at once.
 type IgnoredRequest struct {
 	Pool     core.PoolID    `json:"pool"`
 	Workload string         `json:"workload"` // one of those that waited
@@ -160,11 +160,11 @@ type IgnoredRequest struct {
 	Until    time.Time      `json:"until"`
 }
 
-// Probe asks for a reading of an account, not before At.
+// Probe asks for a probe result of an account, not before At.
 type Probe struct {
 	Account core.AccountID `json:"account"`
 	At      time.Time      `json:"at"`
-	// Twice asks for a second reading right after the first, both to be observed before the next decision.
+	// Twice asks for a second probe result right after the first, both to be observed before the next decision.
 	// Together they tell whether the registry charges for them.
 	Twice bool `json:"twice,omitempty"`
 }
@@ -176,7 +176,7 @@ type View struct {
 	Held   int        `json:"held"`             // how many pods wait for this account
 	Demand core.Units `json:"demand"`           // what they may cost
 	Paused bool       `json:"paused,omitempty"` // a person paused it
-	// Headroom is how many units new pods may cost that start without a turn, because the limit is far. Zero while
+	// Headroom is how many units new pods may cost that start without a cycle, because the limit is far. Zero while
 	// anything waits for the account, or pulls fail. It is in no trace.
 	Headroom core.Units `json:"-"`
 	// Unclaimed is the same for the pulls that rollouts make ahead. Their pre-pulls that only wait for a wave do not lower it.

@@ -86,14 +86,14 @@ func (d *distribution) nodesWithImages() bitset.Set {
 	return d.have
 }
 
-// withRoom yields those of a set of nodes that take more pods of the workload, and how many. Discouraged nodes are left out:
+// withCapacity yields those of a set of nodes that take more pods of the workload, and how many. Discouraged nodes are left out:
 // they may be about to be removed.
-func (d *distribution) withRoom(nodes bitset.Set) iter.Seq2[int, int] {
+func (d *distribution) withCapacity(nodes bitset.Set) iter.Seq2[int, int] {
 	return func(yield func(int, int) bool) {
 		s := d.snapshot
 		for n := range s.cluster.nodes.eachOf(nodes, d.nodesWithCapacity(), s.cluster.discouragedNodes(d.group)) {
-			room := s.roomOn(d.group, n, d.running[n.index])
-			if room > 0 && !yield(n.index, room) {
+			capacity := s.capacityOn(d.group, n, d.running[n.index])
+			if capacity > 0 && !yield(n.index, capacity) {
 				return
 			}
 		}
@@ -123,19 +123,19 @@ func (d *distribution) nodesWithCapacity() bitset.Set {
 func (d *distribution) worstLoss(have bitset.Set) (lost *node, pods int) {
 	places := 0
 	largest := 0
-	var rooms []podsOnNode // sorted by node
-	for i, room := range d.withRoom(have) {
-		places += room
-		largest = max(largest, room)
+	var capacities []podsOnNode // sorted by node
+	for i, capacity := range d.withCapacity(have) {
+		places += capacity
+		largest = max(largest, capacity)
 		if places-largest >= d.fullest {
 			return nil, 0 // whichever node is lost, the others take its pods
 		}
-		rooms = append(rooms, podsOnNode{i, room})
+		capacities = append(capacities, podsOnNode{i, capacity})
 	}
 	for _, index := range d.used {
 		left := d.running[index] - places
-		if i, found := slices.BinarySearchFunc(rooms, index, func(r podsOnNode, node int) int { return r.node - node }); found {
-			left += rooms[i].pods // its own capacity is lost with it
+		if i, found := slices.BinarySearchFunc(capacities, index, func(r podsOnNode, node int) int { return r.node - node }); found {
+			left += capacities[i].pods // its own capacity is lost with it
 		}
 		n := d.snapshot.cluster.nodes.byIndex[index]
 		tie := left == pods && lost != nil
@@ -152,9 +152,9 @@ func (d *distribution) worstLoss(have bitset.Set) (lost *node, pods int) {
 func (d *distribution) elsewhere(have bitset.Set, from *node, pods int) (costs []Cost, nodes int) {
 	s := d.snapshot
 	g := d.group
-	for n := range s.cluster.nodes.roomiest(s.cluster.nodesWithRoom(g.Pool, g.Size), have) {
-		if room := s.roomOn(g, n, 0); room > 0 && n != from && s.usable(n) && !s.cluster.discouragedNodes(g).Has(n.index) {
-			return addCosts(nil, s.prices.newPulls(g, n)), placement.PerNode(pods, room)
+	for n := range s.cluster.nodes.emptiest(s.cluster.nodesWithCapacity(g.Pool, g.Size), have) {
+		if capacity := s.capacityOn(g, n, 0); capacity > 0 && n != from && s.usable(n) && !s.cluster.discouragedNodes(g).Has(n.index) {
+			return addCosts(nil, s.prices.newPulls(g, n)), placement.PerNode(pods, capacity)
 		}
 	}
 	return addCosts(nil, s.prices.newPulls(g, &node{Node: Node{Egress: from.Egress}, index: len(s.cluster.nodes.byIndex)})), 0

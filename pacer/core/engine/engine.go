@@ -16,7 +16,7 @@
 //	bookings     takes in the releases and evictions that the caller carries out
 //	moves        the pods that leave their node, until their successors have one
 //
-// A decision only reads them. It works on a turn of its own, which has a snapshot of the ledgers and circuit breakers:
+// A decision only reads them. It works on a cycle of its own, which has a snapshot of the ledgers and circuit breakers:
 //
 //	scheduler        takes the waiting groups in their order
 //	constraints      say how many pods may start; see [Constraint]
@@ -58,14 +58,14 @@ type Engine struct {
 	// ahead is what others wait for and get first. Only Quote sets it: there the others are no pods of this engine.
 	ahead map[core.AccountID]core.Units
 
-	last     lastTurn
+	last     lastCycle
 	standing standingDecision
 	unbound  estimate // memory for bookEstimate
 }
 
-// lastTurn is the turn of the last call of Decide, and what has happened since.
-type lastTurn struct {
-	turn    turn
+// lastCycle is the cycle of the last call of Decide, and what has happened since.
+type lastCycle struct {
+	cycle   cycle
 	current bool // nothing was observed since
 }
 
@@ -106,7 +106,7 @@ func (e *Engine) Observe(now time.Time, ev Event) {
 	standsUntil := e.standing.until
 	now = e.advance(now)
 	e.events++
-	forgotImages := e.cluster.reviewBeliefs(now)
+	forgotImages := e.cluster.expireAssumedImages(now)
 	if changed := e.apply(now, &ev); !changed && !forgotImages {
 		e.standing.until = standsUntil
 	}
@@ -160,14 +160,14 @@ func (e *Engine) apply(now time.Time, ev *Event) (changed bool) {
 		e.bookings.bookEviction(now, *ev.Evicting)
 	case ev.NotEvicted != nil:
 		e.bookings.cancelEviction(now, *ev.NotEvicted)
-	case ev.Reading != nil:
-		return e.observeReading(now, ev.Reading)
+	case ev.ProbeResult != nil:
+		return e.observeProbeResult(now, ev.ProbeResult)
 	}
 	return true
 }
 
-// observeReading reports whether the result may have changed what pulls cost.
-func (e *Engine) observeReading(now time.Time, r *Reading) (changed bool) {
+// observeProbeResult reports whether the result may have changed what pulls cost.
+func (e *Engine) observeProbeResult(now time.Time, r *ProbeResult) (changed bool) {
 	a := e.cluster.accounts[r.Account]
 	if a == nil {
 		return false
@@ -188,94 +188,94 @@ func (e *Engine) bookEstimate(now time.Time) {
 
 // Ask decides on everything that is held, and changes nothing. Use it to find out what would happen.
 func (e *Engine) Ask(now time.Time) Decision {
-	var t turn
-	e.decide(&t, quota.Later(now, e.now))
-	return t.decision
+	var cy cycle
+	e.decide(&cy, quota.Later(now, e.now))
+	return cy.decision
 }
 
 // Decide is Ask, and keeps what follows from the answer: circuit breakers may try a pod, namespaces move on in the queue, and
 // the ledgers hold what released pods may cost. Without new events it gives the same answer again at the same now.
 func (e *Engine) Decide(now time.Time) Decision {
-	t := &e.last.turn
-	e.decide(t, e.advance(now))
-	e.standing.begin(t, e.breakers)
-	e.commit(t)
+	cy := &e.last.cycle
+	e.decide(cy, e.advance(now))
+	e.standing.begin(cy, e.breakers)
+	e.commit(cy)
 	e.last.current = true
-	return t.decision
+	return cy.decision
 }
 
 // decide makes a decision in t, and changes nothing else.
-func (e *Engine) decide(t *turn, now time.Time) {
-	t.begin(e.cluster, e.breakers, now)
-	t.fair = maps.Clone(e.bookings.fair)
-	t.rules = e.evictionRules(now)
-	t.decision = Decision{ID: e.decisionID(now), At: now}
+func (e *Engine) decide(cy *cycle, now time.Time) {
+	cy.begin(e.cluster, e.breakers, now)
+	cy.fair = maps.Clone(e.bookings.fair)
+	cy.rules = e.evictionRules(now)
+	cy.decision = Decision{ID: e.decisionID(now), At: now}
 	s := scheduler{
-		turn:        t,
+		cycle:       cy,
 		constraints: e.constraints,
-		placer:      placer{turn: t, constraints: e.constraints, moves: e.observer.moves},
+		placer:      placer{cycle: cy, constraints: e.constraints, moves: e.observer.moves},
 	}
 	s.schedule(e.ahead)
-	explainer{turn: t, constraints: e.constraints}.explain(e.breakers)
-	e.planEvictions(t)
-	t.expireAt(e.observer.moves.nextEnd(now))
+	explainer{cycle: cy, constraints: e.constraints}.explain(e.breakers)
+	e.planEvictions(cy)
+	cy.expireAt(e.observer.moves.nextEnd(now))
 }
 
-// planEvictions completes the decision of a turn.
-func (e *Engine) planEvictions(t *turn) {
+// planEvictions completes the decision of a cycle.
+func (e *Engine) planEvictions(cy *cycle) {
 	if e.abilities == nil {
 		return
 	}
-	evictionPlanner{turn: t, retries: &e.bookings.retries}.replaceWaiting()
+	evictionPlanner{cycle: cy, retries: &e.bookings.retries}.replaceWaiting()
 }
 
-// commit keeps what follows from the decision of a turn.
-func (e *Engine) commit(t *turn) {
-	t.unbound.book(e.cluster, t.now)
-	e.commitAccounts(t)
+// commit keeps what follows from the decision of a cycle.
+func (e *Engine) commit(cy *cycle) {
+	cy.unbound.book(e.cluster, cy.now)
+	e.commitAccounts(cy)
 	// Circuit breakers that closed need no more attention.
 	e.breakers.openRevisions = slices.DeleteFunc(e.breakers.openRevisions, func(r *revision) bool {
-		r.breaker = *t.snapshot.revisions[r]
+		r.breaker = *cy.snapshot.revisions[r]
 		e.cluster.forgetIfUnused(r)
 		return r.breaker.Closed()
 	})
 	e.breakers.failingRollouts = slices.DeleteFunc(e.breakers.failingRollouts, func(r *revision) bool { return !r.hasFailingRollout() })
 	e.breakers.failingNodes = slices.DeleteFunc(e.breakers.failingNodes, func(n *node) bool {
-		if !t.snapshot.avoids(n) {
+		if !cy.snapshot.avoids(n) {
 			n.breaker = nil
 		}
 		return n.breaker == nil
 	})
-	e.cluster.noteBooted(t.now)
-	e.cluster.noteRequests(t.now)
-	e.cluster.scaleUps = t.decision.ScaleUps
-	e.cluster.markedReleases = t.markedReleases
-	if !t.stallSearch.at.IsZero() {
-		e.cluster.stallSearch = t.stallSearch
+	e.cluster.noteBooted(cy.now)
+	e.cluster.noteRequests(cy.now)
+	e.cluster.scaleUps = cy.decision.ScaleUps
+	e.cluster.markedReleases = cy.markedReleases
+	if !cy.stallSearch.at.IsZero() {
+		e.cluster.stallSearch = cy.stallSearch
 	}
-	for _, c := range t.candidates {
+	for _, c := range cy.candidates {
 		c.group.keepsPlaces = c.placesKept > 0
 		c.group.marked = c.nodesFor
 	}
-	for _, p := range t.unguarded {
+	for _, p := range cy.unguarded {
 		p.reported = true
 	}
-	e.cluster.endPreemptions(t.now)
-	e.observer.moves.forgetEnded(t.now)
-	e.bookings.fair = t.fair
-	e.bookings.lastDecision = t.decision
+	e.cluster.endPreemptions(cy.now)
+	e.observer.moves.forgetEnded(cy.now)
+	e.bookings.fair = cy.fair
+	e.bookings.lastDecision = cy.decision
 }
 
-func (e *Engine) commitAccounts(t *turn) {
-	for i := range t.snapshot.accounts {
-		state := &t.snapshot.accounts[i]
+func (e *Engine) commitAccounts(cy *cycle) {
+	for i := range cy.snapshot.accounts {
+		state := &cy.snapshot.accounts[i]
 		a := state.account
 		a.awaited = state.awaited
-		a.ledger.Asked(t.now, state.awaited)
-		a.ledger.Watch(t.now, state.demand.Held)
+		a.ledger.Asked(cy.now, state.awaited)
+		a.ledger.Watch(cy.now, state.demand.Held)
 		a.breaker = state.breaker
 		if state.stalled {
-			a.learner.Stalled(t.now, state.stall)
+			a.learner.Stalled(cy.now, state.stall)
 		}
 		if state.trialServed {
 			a.trial = trial{}
@@ -289,11 +289,11 @@ func (e *Engine) decisionID(now time.Time) string {
 	return fmt.Sprintf("%08x", uint32(h^h>>32))
 }
 
-// snapshotAt returns a snapshot for a question outside a turn. Right after a decision it is that of the decision, because
+// snapshotAt returns a snapshot for a question outside a cycle. Right after a decision it is that of the decision, because
 // the pods that it released will take capacity, and are not booked yet.
 func (e *Engine) snapshotAt(now time.Time) *snapshot {
 	now = quota.Later(now, e.now)
-	if last := &e.last.turn.snapshot; e.last.current && last.now.Equal(now) {
+	if last := &e.last.cycle.snapshot; e.last.current && last.now.Equal(now) {
 		return last
 	}
 	s := &snapshot{}

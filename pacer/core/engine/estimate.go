@@ -19,7 +19,7 @@ type accountEstimate struct {
 	units      unboundUnits
 	pulls      int        // how many pulls these pods may begin
 	starts     int        // how many starts they may cause to which a measured rate applies
-	onNewNodes core.Units // how many of the units are for pods that find no room
+	onNewNodes core.Units // how many of the units are for pods that find no capacity
 	fromPeers  int        // how many of the released ones will get an image from other nodes
 }
 

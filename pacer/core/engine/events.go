@@ -25,7 +25,7 @@ type Event struct {
 	Pod         *Pod           `json:"pod,omitempty"`
 	PodGone     core.PodID     `json:"podGone,omitempty"`
 	Shape       *ImageShape    `json:"shape,omitempty"`
-	Reading     *Reading       `json:"reading,omitempty"`
+	ProbeResult *ProbeResult   `json:"reading,omitempty"`
 	Failed      *PullFailed    `json:"failed,omitempty"`
 	Pull        *PullSeen      `json:"pull,omitempty"`
 	Again       *AskedAgain    `json:"again,omitempty"`
@@ -117,7 +117,7 @@ type Node struct {
 	// Images are the names that the node itself lists, in any order.
 	Images    []core.Image `json:"images,omitempty"`
 	Truncated bool         `json:"truncated,omitempty"` // the list was cut: an image may be there and not in it
-	// DiskPressure means that only Images are still believed to be there.
+	// DiskPressure means that only Images are still assumed to be there.
 	DiskPressure bool `json:"diskPressure,omitempty"`
 	// AlwaysCosts says that its runtime requests the manifest with GET even if the image is there, and for each pod
 	// that joins a running pull (CRI-O).
@@ -129,7 +129,7 @@ type Node struct {
 	Created time.Time `json:"created,omitzero"`
 }
 
-// Spare is the room that a node has for more pods: what it can allocate, less what its pods request. A node that
+// Spare is the capacity that a node has for more pods: what it can allocate, less what its pods request. A node that
 // takes no pods (cordoned, not ready) has none.
 type Spare struct {
 	Node core.NodeID `json:"node"`
@@ -148,7 +148,7 @@ type Pool struct {
 	Discouraged []core.NodeID `json:"discouraged,omitempty"`
 	// Closed are the other nodes that the pods select. They are cordoned or tainted, but count for topology spread.
 	Closed []core.NodeID `json:"closed,omitempty"`
-	// Growth describes the nodes that an autoscaler adds when pods find no room; nil: it adds none.
+	// Growth describes the nodes that an autoscaler adds when pods find no capacity; nil: it adds none.
 	Growth *Growth `json:"growth,omitempty"`
 }
 
@@ -166,14 +166,14 @@ type Growth struct {
 	// Counted says that the autoscaler reports after each scan how many it has requested, as cluster-autoscaler does in its
 	// status. Nodes that are neither announced nor counted are seen only once they register.
 	Counted bool `json:"counted,omitempty"`
-	// Requested is how many are on their way without being in [Room.Coming], because their size is not known: those in the
+	// Requested is how many are on their way without being in [Capacity.Coming], because their size is not known: those in the
 	// status of cluster-autoscaler, and NodeClaims that are not launched yet.
 	Requested int `json:"requested,omitempty"`
 }
 
-// Room is how many more pods of a group fit on the nodes of its pool, with the nodes that are coming. Pods without a
+// Capacity is how many more pods of a group fit on the nodes of its pool, with the nodes that are coming. Pods without a
 // node are not subtracted.
-type Room struct {
+type Capacity struct {
 	Pods  int `json:"pods"`
 	Nodes int `json:"nodes"` // on how many nodes they fit
 	// Coming is how many of Pods fit on nodes that take no pods yet.
@@ -315,11 +315,11 @@ type Group struct {
 	// Together says that no replacement starts until all those deletions may pass.
 	Together bool `json:"together,omitempty"`
 	// AtOnce is how many nodes of such a group may pull at once, unless Waves has a size; 0: any number.
-	AtOnce int         `json:"atOnce,omitempty"`
-	Images []ImageUse  `json:"images"` // the distinct images of a pod, init containers first
-	Pool   core.PoolID `json:"pool"`
-	Room   *Room       `json:"room,omitempty"` // nil: not known, taken as enough
-	Size   Size        `json:"size,omitzero"`  // what one of its pods requests
+	AtOnce   int         `json:"atOnce,omitempty"`
+	Images   []ImageUse  `json:"images"` // the distinct images of a pod, init containers first
+	Pool     core.PoolID `json:"pool"`
+	Capacity *Capacity   `json:"room,omitempty"` // nil: not known, taken as enough
+	Size     Size        `json:"size,omitzero"`  // what one of its pods requests
 	// Stateful says that its pods may hold data or a quorum, so that the loss of one node must not take two of them.
 	Stateful bool `json:"stateful,omitempty"`
 	// Priority is that of its pods in the scheduler.
@@ -419,8 +419,8 @@ type ImageShape struct {
 	Exempt bool `json:"exempt,omitempty"`
 }
 
-// Reading is the result of one probe of an account.
-type Reading struct {
+// ProbeResult is the result of one probe of an account.
+type ProbeResult struct {
 	Account core.AccountID `json:"account"`
 	quota.Observation
 }

@@ -34,7 +34,7 @@ func newWilfulCluster(nodes, warm int, podsOn ...core.NodeID) *wilfulCluster {
 	m.groupAs(Group{ID: "web", Workload: "Deployment/shop/web", Revision: "1", Lane: LaneRepair, Follow: &Follow{MinNodes: 3}}, 0)
 	m.evictable(nil)
 	for _, record := range m.trace {
-		if record.Event != nil && record.Event.Reading == nil {
+		if record.Event != nil && record.Event.ProbeResult == nil {
 			m.world.Events = append(m.world.Events, *record.Event)
 		}
 	}

@@ -17,42 +17,42 @@ import (
 // evictionPlanner adds evictions to a decision. It works on the snapshot that the releases have left, so a pod is evicted
 // only for a place that its successor can get.
 type evictionPlanner struct {
-	turn    *turn
+	cycle   *cycle
 	retries *retries // only read
 }
 
 // obstacleTo returns what keeps a pod from being evicted in this decision.
 func (x evictionPlanner) obstacleTo(reason EvictionReason, p *pod) Obstacle {
-	t := x.turn
-	if slices.ContainsFunc(t.decision.Evictions, func(e Eviction) bool { return e.Pod == p.id }) {
+	cy := x.cycle
+	if slices.ContainsFunc(cy.decision.Evictions, func(e Eviction) bool { return e.Pod == p.id }) {
 		return ObstacleUnderWay
 	}
-	obstacle, until := t.rules.obstacleTo(reason, p, t.evictedFrom)
+	obstacle, until := cy.rules.obstacleTo(reason, p, cy.evictedFrom)
 	if !until.IsZero() {
-		t.wakeAt(until)
+		cy.wakeAt(until)
 	}
 	if obstacle == ObstacleHasRun && !p.ran { // it ends with the attempt; see mayRunUnreported
-		t.expireAt(t.now)
+		cy.expireAt(cy.now)
 	}
 	return obstacle
 }
 
 // evict adds an eviction to the decision, unless the earlier ones have used up the limit of its workload.
 func (x evictionPlanner) evict(e Eviction) {
-	t := x.turn
-	if p := t.cluster.pods.find(e.Pod); x.obstacleTo(e.Reason, p) == "" {
-		t.decision.Evictions = append(t.decision.Evictions, e)
-		t.evictedFrom = append(t.evictedFrom, p.group.Get().Workload)
+	cy := x.cycle
+	if p := cy.cluster.pods.find(e.Pod); x.obstacleTo(e.Reason, p) == "" {
+		cy.decision.Evictions = append(cy.decision.Evictions, e)
+		cy.evictedFrom = append(cy.evictedFrom, p.group.Get().Workload)
 	}
 }
 
 // replaceWaiting evicts pods that have not started, and whose successors start sooner. Call it when the decision has its
 // accounts.
 func (x evictionPlanner) replaceWaiting() {
-	if !x.turn.rules.abilities.Evict {
+	if !x.cycle.rules.abilities.Evict {
 		return
 	}
-	x.turn.rules.moves.reserve(&x.turn.snapshot, x.turn.rescued)
+	x.cycle.rules.moves.reserve(&x.cycle.snapshot, x.cycle.rescued)
 	x.replaceSuperseded()
 	x.moveToCachedImages()
 	x.retryPulls()
@@ -61,8 +61,8 @@ func (x evictionPlanner) replaceWaiting() {
 // replaceWaitingAgain is replaceWaiting while the last decision stands. Only these evictions depend on each probe result,
 // or on each failed attempt.
 func (x evictionPlanner) replaceWaitingAgain() {
-	if x.turn.rules.abilities.Evict {
-		x.turn.rules.moves.reserve(&x.turn.snapshot, nil)
+	if x.cycle.rules.abilities.Evict {
+		x.cycle.rules.moves.reserve(&x.cycle.snapshot, nil)
 		x.replaceSuperseded()
 		x.retryPulls()
 	}
@@ -72,7 +72,7 @@ func (x evictionPlanner) replaceWaitingAgain() {
 // become Ready, even after a rollback (kubernetes/kubernetes#67250).
 func (x evictionPlanner) replaceSuperseded() {
 	var stuck []*pod
-	for _, g := range x.turn.cluster.groupsThatAre(failing) {
+	for _, g := range x.cycle.cluster.groupsThatAre(failing) {
 		if g.Owner.Superseded {
 			stuck = append(stuck, g.bound.matching(func(p *pod) bool { return len(p.failures) > 0 && x.obstacleTo(EvictSuperseded, p) == "" })...)
 		}
@@ -90,38 +90,38 @@ func (x evictionPlanner) evictOldest(pods []*pod, reason EvictionReason) {
 // moveToCachedImages evicts pods that wait for a registry while another node has their images and capacity. The successor
 // starts there without a pull, whatever the quota and the circuit breaker say.
 func (x evictionPlanner) moveToCachedImages() {
-	t := x.turn
-	stalls := t.searchesStalledPods()
-	groups := t.snapshot.mayBeStuck(stalls)
+	cy := x.cycle
+	stalls := cy.searchesStalledPods()
+	groups := cy.snapshot.mayBeStuck(stalls)
 	if !slices.ContainsFunc(groups, func(g *group) bool { return g.Owner.Replaces }) {
 		return // thousands of throttled Job pods need no look
 	}
 	mayEvict := func(p *pod) bool { return x.obstacleTo(EvictToCachedImage, p) == "" }
-	rescues := planRescues(t, stuckPods(&t.snapshot, groups, stalls, mayEvict))
+	rescues := planRescues(cy, stuckPods(&cy.snapshot, groups, stalls, mayEvict))
 	for _, rescue := range rescues {
 		x.evict(rescue)
 	}
 	if stalls && len(rescues) == 0 {
-		t.stallSearch = stallSearch{at: t.now, next: t.now.Add(pauseAfterSearching(groups))}
+		cy.stallSearch = stallSearch{at: cy.now, next: cy.now.Add(pauseAfterSearching(groups))}
 	}
 }
 
-// searchesStalledPods reports whether a registry does not keep up, and this turn looks at the pods that wait for it.
-func (t *turn) searchesStalledPods() bool {
-	last := t.cluster.stallSearch
-	return t.snapshot.pullsStall() && (t.now.Equal(last.at) || !t.now.Before(last.next))
+// searchesStalledPods reports whether a registry does not keep up, and this cycle looks at the pods that wait for it.
+func (cy *cycle) searchesStalledPods() bool {
+	last := cy.cluster.stallSearch
+	return cy.snapshot.pullsStall() && (cy.now.Equal(last.at) || !cy.now.Before(last.next))
 }
 
-// pauseAfterSearching grows with the pods that pull, because a search looks at each, and the end of each pull asks for a turn.
+// pauseAfterSearching grows with the pods that pull, because a search looks at each, and the end of each pull asks for a cycle.
 //
-// Example: up to 500 pods are searched in every turn, and 10,000 every 19 s.
+// Example: up to 500 pods are searched in every cycle, and 10,000 every 19 s.
 func pauseAfterSearching(groups []*group) time.Duration {
-	const inEveryTurn, perPod = 500, 2 * time.Millisecond
+	const inEveryCycle, perPod = 500, 2 * time.Millisecond
 	pods := 0
 	for _, g := range groups {
 		pods += len(g.bound.pods)
 	}
-	return min(time.Duration(max(0, pods-inEveryTurn))*perPod, time.Minute)
+	return min(time.Duration(max(0, pods-inEveryCycle))*perPod, time.Minute)
 }
 
 // stuckPods returns the matching pods of some groups that would start sooner on a node with their images, those that have waited longest
@@ -188,38 +188,38 @@ func (p *pod) waitsForLostImage() (waitingPod, bool) {
 
 // planRescues finds a node for the successors of as many pods as it can, and takes the capacity off the snapshot. A pod stays
 // if its wait is below the price of one more pod on that node.
-func planRescues(t *turn, stuck []waitingPod) (rescues []Eviction) {
+func planRescues(cy *cycle, stuck []waitingPod) (rescues []Eviction) {
 	byGroup := map[*group]*targets{}
 	leastGain := map[*group]time.Duration{}
 	for _, waiting := range stuck {
 		if len(rescues) == maxEvictions {
 			break
 		}
-		if !startsElsewhere(&t.snapshot, waiting) {
+		if !startsElsewhere(&cy.snapshot, waiting) {
 			continue
 		}
 		g := waiting.pod.group.Get()
 		x := ensure(byGroup, g)
 		if x.group == nil {
-			x.findForSuccessor(&t.snapshot, g, t.rules.moves)
-			leastGain[g] = t.cluster.waitForLostImage(t.now, g)
+			x.findForSuccessor(&cy.snapshot, g, cy.rules.moves)
+			leastGain[g] = cy.cluster.waitForLostImage(cy.now, g)
 			if g.repairsPacked() {
 				leastGain[g] = max(leastGain[g], placement.WorthAnyPacking)
 			}
 		}
-		gain := max(t.gainOfRescue(waiting), leastGain[g])
-		packing := t.cluster.packingOf(g)
-		needsSibling := failsDespiteImage(t.cluster, waiting)
+		gain := max(cy.gainOfRescue(waiting), leastGain[g])
+		packing := cy.cluster.packingOf(g)
+		needsSibling := failsDespiteImage(cy.cluster, waiting)
 		isWorthIt := func(to *placement.Node) bool {
 			if needsSibling && g.revision.runningPods()[to.Index] == 0 {
 				return false
 			}
 			price := max(packing.Price(to.Pods+1), placement.PriceOfSoundSpread)
 			if gain <= price && price != placement.NeverWorthIt {
-				if due := waiting.pod.boundSince().Add(price + time.Second).Time(); due.After(t.now) { // on a busy registry, pods wait beyond it
-					t.wakeAt(due)
+				if due := waiting.pod.boundSince().Add(price + time.Second).Time(); due.After(cy.now) { // on a busy registry, pods wait beyond it
+					cy.wakeAt(due)
 				}
-				t.expireAt(t.now) // each failed attempt changes the gain
+				cy.expireAt(cy.now) // each failed attempt changes the gain
 			}
 			return gain > price
 		}
@@ -267,41 +267,41 @@ func alwaysAsksInVain(s *snapshot, g *group) bool {
 // retryPulls evicts throttled pods once their account has quota again. The back-off of a kubelet belongs to the pod, so the
 // successor pulls at once.
 func (x evictionPlanner) retryPulls() {
-	t := x.turn
-	if t.decision.FailingPods == 0 {
+	cy := x.cycle
+	if cy.decision.FailingPods == 0 {
 		return
 	}
-	free := x.retries.freeUnits(t.now, t.decision.Accounts)
+	free := x.retries.freeUnits(cy.now, cy.decision.Accounts)
 	if len(free) == 0 {
 		return
 	}
 	var throttled []evictions.ThrottledPod
-	for _, g := range t.cluster.groupsThatAre(failing) {
-		if !g.failsOnAny(free) { // a registry without a limit has free units in every turn
+	for _, g := range cy.cluster.groupsThatAre(failing) {
+		if !g.failsOnAny(free) { // a registry without a limit has free units in every cycle
 			continue
 		}
 		for _, p := range g.bound.pods {
 			if !p.onlyThrottled() {
 				continue
 			}
-			if last := p.lastFailure(); free[last.account] > 0 && retryIsPaced(&t.snapshot, p) && x.obstacleTo(EvictToRetryPull, p) == "" {
+			if last := p.lastFailure(); free[last.account] > 0 && retryIsPaced(&cy.snapshot, p) && x.obstacleTo(EvictToRetryPull, p) == "" {
 				throttled = append(throttled, evictions.ThrottledPod{
 					ID:       p.id,
 					Pull:     evictions.Pull{Node: p.node.Name(), Image: last.image},
 					Account:  last.account,
 					FailedAt: last.failedAt.Time(),
-					Scatters: !t.cluster.canPlace(g) || g.Follow.Unsure,
+					Scatters: !cy.cluster.canPlace(g) || g.Follow.Unsure,
 				})
 			}
 		}
 	}
 	if len(throttled) > 0 {
-		t.lookAgain(t.now.Add(TurnIdle)) // their pauses end without an event
+		cy.lookAgain(cy.now.Add(CycleIdle)) // their pauses end without an event
 	}
 	price := func(image core.Image, id core.AccountID) core.Units {
-		return t.snapshot.prices.price(image, t.cluster.accounts[id])
+		return cy.snapshot.prices.price(image, cy.cluster.accounts[id])
 	}
-	for _, p := range x.retries.pulls.Choose(t.now, free, throttled, price) {
+	for _, p := range x.retries.pulls.Choose(cy.now, free, throttled, price) {
 		x.evict(Eviction{Pod: p.ID, Reason: EvictToRetryPull})
 	}
 }

@@ -64,7 +64,7 @@ func TestEachObstacleKeepsAThrottledPod(t *testing.T) {
 		if d := e.Ask(m.now); (len(d.Evictions) == 1) != (tc.want == "") {
 			t.Errorf("%s: evictions %+v, want one only without an obstacle", name, d.Evictions)
 		}
-		planner := evictionPlanner{turn: &turn{now: m.now, cluster: e.cluster, rules: e.evictionRules(m.now)}}
+		planner := evictionPlanner{cycle: &cycle{now: m.now, cluster: e.cluster, rules: e.evictionRules(m.now)}}
 		if got := planner.obstacleTo(EvictToCachedImage, e.cluster.pods.find(p.ID)); got != tc.want {
 			t.Errorf("%s: the obstacle is %q, want %q", name, got, tc.want)
 		}
@@ -113,7 +113,7 @@ func TestALostEvictionIsRepeatedAfterAnotherSuccessorMissedTheWebhook(t *testing
 		}
 		delete(m.pods, evictions[1].Pod)
 		m.spare("n1", 1)
-		m.advance(TurnIdle)
+		m.advance(CycleIdle)
 		if again := m.decide().Evictions; len(again) != 1 || again[0].Pod != evictions[0].Pod {
 			t.Errorf("successor seen first: %t: evictions %+v, want that of %s again", successorFirst, again, evictions[0].Pod)
 		}
@@ -156,7 +156,7 @@ func TestAPodThatHadChangedIsChosenAgainAtOnce(t *testing.T) {
 func TestATraceHasTheEvictions(t *testing.T) {
 	t.Parallel()
 	m, _ := throttledBesideACache()
-	m.fullTurnsOnly = true
+	m.fullCyclesOnly = true
 	m.evictable(nil)
 	want := m.decide().Evictions
 	replayed := Replay(Config{}, m.trace)

@@ -13,9 +13,9 @@ import (
 	"github.com/pullpace/pace/pacer/core/quota"
 )
 
-// explainer completes the decision of a turn: why pods are held, how the accounts are, and when to decide again.
+// explainer completes the decision of a cycle: why pods are held, how the accounts are, and when to decide again.
 type explainer struct {
-	turn        *turn
+	cycle       *cycle
 	constraints constraints
 }
 
@@ -23,81 +23,81 @@ func (x explainer) explain(b *breakers) {
 	x.markRest()
 	x.tellHolds()
 	x.tellAccounts()
-	x.tellFailing(b)
+	x.reportFailing(b)
 	x.boundSleep()
 }
 
-// explainAgain renews what a standing decision says of the accounts and of the next turn.
+// explainAgain renews what a standing decision says of the accounts and of the next cycle.
 func (x explainer) explainAgain() {
-	t := x.turn
-	t.decision.Wake = time.Time{}
-	if !t.dueAt.IsZero() {
-		t.lookAgain(t.dueAt)
+	cy := x.cycle
+	cy.decision.Wake = time.Time{}
+	if !cy.dueAt.IsZero() {
+		cy.lookAgain(cy.dueAt)
 	}
 	x.tellAccounts()
 	x.boundSleep()
 }
 
 func (x explainer) boundSleep() {
-	if t := x.turn; len(t.decision.Holds) > 0 {
-		t.lookAgain(t.now.Add(maxSleep))
+	if cy := x.cycle; len(cy.decision.Holds) > 0 {
+		cy.lookAgain(cy.now.Add(maxSleep))
 	}
 }
 
 // tellAccounts describes the accounts and says when to probe each next.
 func (x explainer) tellAccounts() {
-	t := x.turn
-	t.decision.Accounts = make([]View, 0, len(t.snapshot.accounts))
-	t.decision.Probes = make([]Probe, 0, len(t.snapshot.accounts))
-	for i := range t.snapshot.accounts {
-		a := &t.snapshot.accounts[i]
+	cy := x.cycle
+	cy.decision.Accounts = make([]View, 0, len(cy.snapshot.accounts))
+	cy.decision.Probes = make([]Probe, 0, len(cy.snapshot.accounts))
+	for i := range cy.snapshot.accounts {
+		a := &cy.snapshot.accounts[i]
 		view := View{
 			Account:  a.account.ID,
-			Books:    a.ledger.Books(t.now, a.demand),
+			Books:    a.ledger.Books(cy.now, a.demand),
 			Held:     a.podsAhead,
 			Demand:   a.demand.Held,
 			Paused:   a.account.Paused,
 			Learned:  a.learned,
-			Headroom: x.constraints.headroom(Usage{turn: t, state: a}),
+			Headroom: x.constraints.headroom(Usage{cycle: cy, state: a}),
 		}
 		view.Unclaimed = view.Headroom
 		if a.prePullsInWaves > 0 {
-			view.Unclaimed = x.constraints.headroom(Usage{turn: t, state: a, ignoredPods: a.prePullsInWaves})
+			view.Unclaimed = x.constraints.headroom(Usage{cycle: cy, state: a, ignoredPods: a.prePullsInWaves})
 		}
-		view.StartRate = a.account.measuredStartRate(t.now)
+		view.StartRate = a.account.measuredStartRate(cy.now)
 		view.Forecast = a.forecast
-		view.InFlight = t.snapshot.pullsInFlight(a)
+		view.InFlight = cy.snapshot.pullsInFlight(a)
 		if a.stalled {
-			t.lookAgain(t.now.Add(TurnIdle)) // stalled pods may move after a while
+			cy.lookAgain(cy.now.Add(CycleIdle)) // stalled pods may move after a while
 		} else if !a.stallsAt.IsZero() {
-			t.lookAgain(a.stallsAt)
+			cy.lookAgain(a.stallsAt)
 		}
 		// Throttled pods wait too, although nothing holds them: their kubelets ask ever less often.
 		throttled := !a.breaker.Closed() && view.Ungated+view.Reserved > 0
 		waiting := a.podsAhead > 0 || throttled
-		if nextUnit := a.ledger.NextUnit(t.now); waiting && !nextUnit.IsZero() {
-			t.lookAgain(nextUnit)
+		if nextUnit := a.ledger.NextUnit(cy.now); waiting && !nextUnit.IsZero() {
+			cy.lookAgain(nextUnit)
 		}
 		next := a.ledger.NotBefore()
 		// A probe tells nothing of a measured limit, and such a limit may count it.
 		measured := (a.learned != nil || view.StartRate != nil) && a.supply.State != supply.Down
 		if probeAt := probeTime(a, waiting && !measured); !probeAt.IsZero() {
-			t.decision.Probes = append(t.decision.Probes, Probe{Account: a.account.ID, At: probeAt, Twice: a.ledger.WantsPair()})
+			cy.decision.Probes = append(cy.decision.Probes, Probe{Account: a.account.ID, At: probeAt, Twice: a.ledger.WantsPair()})
 			if waiting {
-				t.lookAgain(probeAt)
+				cy.lookAgain(probeAt)
 			}
 			next = probeAt
 		}
-		if a.trialServedAt.After(t.now) {
-			t.lookAgain(a.trialServedAt)
+		if a.trialServedAt.After(cy.now) {
+			cy.lookAgain(a.trialServedAt)
 		}
-		view.Breaker = breakerView(t.now, a, next)
-		if waiting && a.breaker.Until.After(t.now) {
-			t.lookAgain(a.breaker.Until)
+		view.Breaker = breakerView(cy.now, a, next)
+		if waiting && a.breaker.Until.After(cy.now) {
+			cy.lookAgain(a.breaker.Until)
 		}
-		t.decision.Accounts = append(t.decision.Accounts, view)
+		cy.decision.Accounts = append(cy.decision.Accounts, view)
 	}
-	slices.SortStableFunc(t.decision.Probes, func(a, b Probe) int { return a.At.Compare(b.At) })
+	slices.SortStableFunc(cy.decision.Probes, func(a, b Probe) int { return a.At.Compare(b.At) })
 }
 
 // probeTime returns when to probe an account next; zero: never. The same probe result always gives the same time.
@@ -128,30 +128,30 @@ func breakerView(now time.Time, a *accountState, next time.Time) feedback.View {
 
 // markRest finds the groups whose remaining pods the quota covers; see [Release.Rest] and [Hold.Rest].
 func (x explainer) markRest() {
-	t := x.turn
-	for _, c := range t.candidates {
+	cy := x.cycle
+	for _, c := range cy.candidates {
 		if c.stillHeld > 0 {
-			c.needsOnlyRoom = x.awaitsRoom(c) && x.paysForRest(c)
+			c.needsOnlyCapacity = x.awaitsCapacity(c) && x.paysForRest(c)
 			continue
 		}
 		if len(c.releases) == 0 || c.group.Pinned || !x.paysForRest(c) {
 			continue
 		}
 		for _, i := range c.releases {
-			t.decision.Releases[i].Rest = true
+			cy.decision.Releases[i].Rest = true
 		}
 	}
 }
 
-// awaitsRoom reports whether all held pods of a rollout wait for new nodes. It is false for the first SparedAfter of the rollout,
+// awaitsCapacity reports whether all held pods of a rollout wait for new nodes. It is false for the first SparedAfter of the rollout,
 // so that rollouts which begin together all get to ask for quota.
-func (x explainer) awaitsRoom(c *candidate) bool {
-	t := x.turn
-	if c.reason != core.WaitingForNode || c.nodesFor < c.stillHeld || !t.cluster.servesElsewhere(c.group.revision) {
+func (x explainer) awaitsCapacity(c *candidate) bool {
+	cy := x.cycle
+	if c.reason != core.WaitingForNode || c.nodesFor < c.stillHeld || !cy.cluster.servesElsewhere(c.group.revision) {
 		return false
 	}
-	if due := c.group.revision.burstAt.Add(SparedAfter).Time(); t.now.Before(due) {
-		t.wakeAt(due)
+	if due := c.group.revision.burstAt.Add(SparedAfter).Time(); cy.now.Before(due) {
+		cy.wakeAt(due)
 		return false
 	}
 	return true
@@ -160,8 +160,8 @@ func (x explainer) awaitsRoom(c *candidate) bool {
 // paysForRest reports whether the accounts of a candidate can pay for its pods that are held or still to come.
 // It keeps these units from other groups that ask the same.
 func (x explainer) paysForRest(c *candidate) bool {
-	t := x.turn
-	if reason, _ := t.stoppedBy(c); reason != "" {
+	cy := x.cycle
+	if reason, _ := cy.stoppedBy(c); reason != "" {
 		return false
 	}
 	if slices.ContainsFunc(c.charges, func(charge charge) bool { return charge.start.measured }) {
@@ -180,12 +180,12 @@ func (x explainer) paysForRest(c *candidate) bool {
 		}
 	}
 	for _, cost := range more {
-		if !x.canSpare(t.snapshot.named(cost.Account), t.unitClass(c), cost.Units) {
+		if !x.canSpare(cy.snapshot.named(cost.Account), cy.unitClass(c), cost.Units) {
 			return false
 		}
 	}
 	for _, cost := range more {
-		t.snapshot.named(cost.Account).keptForRest += cost.Units
+		cy.snapshot.named(cost.Account).keptForRest += cost.Units
 	}
 	return true
 }
@@ -203,18 +203,18 @@ func (x explainer) canSpare(a *accountState, class core.Class, units core.Units)
 	case !a.usable || a.blocked:
 		return false
 	}
-	missing := a.keptForRest + units - x.turn.snapshot.free(a, class)
-	return missing <= 0 || (a.ledger.IsFixed() && x.turn.snapshot.comeWithin(a, missing, negligibleWait))
+	missing := a.keptForRest + units - x.cycle.snapshot.free(a, class)
+	return missing <= 0 || (a.ledger.IsFixed() && x.cycle.snapshot.comeWithin(a, missing, negligibleWait))
 }
 
 // tellHolds explains what is still held, in the order of release.
 func (x explainer) tellHolds() {
-	t := x.turn
-	line := t.releaseOrder()
+	cy := x.cycle
+	line := cy.releaseOrder()
 	if len(line) > 0 {
-		for i := range t.snapshot.accounts {
-			a := &t.snapshot.accounts[i]
-			a.outlook = a.ledger.Outlook(t.now)
+		for i := range cy.snapshot.accounts {
+			a := &cy.snapshot.accounts[i]
+			a.outlook = a.ledger.Outlook(cy.now)
 		}
 	}
 	firstHoldEnd := stamp.Never
@@ -222,7 +222,7 @@ func (x explainer) tellHolds() {
 		if c.stillHeld <= 0 {
 			continue
 		}
-		t.decision.Holds = append(slices.Grow(t.decision.Holds, len(line)-i+len(t.backlog)), x.holdOf(c))
+		cy.decision.Holds = append(slices.Grow(cy.decision.Holds, len(line)-i+len(cy.backlog)), x.holdOf(c))
 		// Some holds end without an event.
 		if c.group.firstHoldEnd != stamp.None {
 			firstHoldEnd = min(firstHoldEnd, c.group.firstHoldEnd)
@@ -232,38 +232,38 @@ func (x explainer) tellHolds() {
 			if c.group.PullsFirst && (c.reason == core.WaveFull || c.reason == core.Canary) {
 				a.prePullsInWaves += c.stillHeld
 			}
-			mayDrip := a.needsTrying() || c.group.Pinned || c.group.holdsEnded(t.now)
-			if mayDrip && a.account.nextDrip.After(t.now) {
-				t.wakeAt(a.account.nextDrip)
+			mayForceRelease := a.needsTrying() || c.group.Pinned || c.group.holdsEnded(cy.now)
+			if mayForceRelease && a.account.nextForcedAt.After(cy.now) {
+				cy.wakeAt(a.account.nextForcedAt)
 			}
 		}
-		if t.now.Before(c.group.refusedUntil) {
-			t.wakeAt(c.group.refusedUntil)
+		if cy.now.Before(c.group.refusedUntil) {
+			cy.wakeAt(c.group.refusedUntil)
 		}
 	}
 	if firstHoldEnd = min(firstHoldEnd, x.tellBacklog()); firstHoldEnd != stamp.Never {
-		t.wakeAt(firstHoldEnd.Time())
+		cy.wakeAt(firstHoldEnd.Time())
 	}
 }
 
 // tellBacklog explains the holds of the backlog, and returns when the first of them ends. Each group waits for the same
 // reason as the last planned one that waits for its account.
 func (x explainer) tellBacklog() (firstHoldEnd stamp.Time) {
-	t := x.turn
+	cy := x.cycle
 	firstHoldEnd = stamp.Never
-	if len(t.backlog) == 0 {
+	if len(cy.backlog) == 0 {
 		return firstHoldEnd
 	}
-	reasons := make([]core.Reason, len(t.snapshot.accounts))
-	for i := range t.decision.Holds {
-		h := &t.decision.Holds[i]
-		if a := t.snapshot.named(h.Account); a != nil {
+	reasons := make([]core.Reason, len(cy.snapshot.accounts))
+	for i := range cy.decision.Holds {
+		h := &cy.decision.Holds[i]
+		if a := cy.snapshot.named(h.Account); a != nil {
 			reasons[a.account.index] = h.Reason
 		}
 	}
-	t.decision.Holds = slices.Grow(t.decision.Holds, len(t.backlog))
-	for i := range t.backlog {
-		b := &t.backlog[i]
+	cy.decision.Holds = slices.Grow(cy.decision.Holds, len(cy.backlog))
+	for i := range cy.backlog {
+		b := &cy.backlog[i]
 		a := b.account
 		g := b.group
 		pods := len(g.held.pods)
@@ -276,7 +276,7 @@ func (x explainer) tellBacklog() (firstHoldEnd stamp.Time) {
 			Need:    b.need(pods),
 		}
 		x.placeInLine(&h, a, g.Class)
-		t.decision.Holds = append(t.decision.Holds, h)
+		cy.decision.Holds = append(cy.decision.Holds, h)
 		a.podsAhead += pods
 		if g.firstHoldEnd != stamp.None {
 			firstHoldEnd = min(firstHoldEnd, g.firstHoldEnd)
@@ -287,29 +287,29 @@ func (x explainer) tellBacklog() (firstHoldEnd stamp.Time) {
 
 // holdOf explains why the pods of a candidate wait, and counts them as ahead of those that follow.
 func (x explainer) holdOf(c *candidate) Hold {
-	t := x.turn
+	cy := x.cycle
 	g := c.group
 	x.settleReason(c)
-	t.updateRoom(c)
+	cy.updateCapacity(c)
 	h := Hold{
 		Group:     g.ID,
 		Count:     c.stillHeld,
 		Reason:    c.reason,
 		Account:   c.blockedOn,
 		NodesFor:  c.nodesFor,
-		First:     g.goFirst > 0,
-		NotPlaced: !g.Pinned && !t.cluster.canPlace(g),
-		Rest:      c.needsOnlyRoom,
+		First:     g.expedited > 0,
+		NotPlaced: !g.Pinned && !cy.cluster.canPlace(g),
+		Rest:      c.needsOnlyCapacity,
 		StartRate: c.reason == core.RegistryBusy && c.awaitsStartRate,
 	}
 	for i := range c.charges {
 		charge := &c.charges[i]
-		t.snapshot.of(charge.account).unitsAhead += c.need(charge, c.podsWanted())
+		cy.snapshot.of(charge.account).unitsAhead += c.need(charge, c.podsWanted())
 		if charge.ask.Account == c.blockedOn {
 			h.Need += c.need(charge, c.stillHeld)
 		}
 	}
-	a := t.snapshot.named(c.blockedOn)
+	a := cy.snapshot.named(c.blockedOn)
 	if a == nil {
 		return h
 	}
@@ -322,10 +322,10 @@ func (x explainer) holdOf(c *candidate) Hold {
 
 // placeInLine fills in what is free for a hold on an account, how many pods are ahead of it, and when it is expected to end.
 func (x explainer) placeInLine(h *Hold, a *accountState, class core.Class) {
-	h.Free = max(0, x.turn.snapshot.free(a, class))
+	h.Free = max(0, x.cycle.snapshot.free(a, class))
 	h.Requests = a.ledger.CountsRequests()
 	h.Ahead = a.podsAhead
-	h.Expected = expectedStart(x.turn.now, &a.outlook, &a.breaker, h.Reason, a.unitsAhead-h.Free)
+	h.Expected = expectedStart(x.cycle.now, &a.outlook, &a.breaker, h.Reason, a.unitsAhead-h.Free)
 	if h.Expected.To.After(a.forecast.To) {
 		a.forecast = h.Expected
 	}
@@ -354,30 +354,30 @@ func expectedStart(now time.Time, outlook *quota.Outlook, breaker *feedback.Brea
 func (x explainer) settleReason(c *candidate) {
 	g := c.group
 	switch {
-	case x.turn.now.Before(g.refusedUntil):
+	case x.cycle.now.Before(g.refusedUntil):
 		c.hold(core.ReleaseRefused, "")
 	case g.foreignGated == c.stillHeld:
 		c.hold(core.ForeignGate, "")
-	case g.Paused && g.goFirst == 0:
+	case g.Paused && g.expedited == 0:
 		c.hold(core.Paused, "")
 	case c.reason == "":
-		reason, account := x.turn.stoppedBy(c)
+		reason, account := x.cycle.stoppedBy(c)
 		c.hold(cmp.Or(reason, core.WaitingForBudget), cmp.Or(account, c.blockedOn))
 	}
 }
 
-// tellFailing lists the revisions and nodes whose pulls fail.
-func (x explainer) tellFailing(b *breakers) {
-	t := x.turn
+// reportFailing lists the revisions and nodes whose pulls fail.
+func (x explainer) reportFailing(b *breakers) {
+	cy := x.cycle
 	for _, r := range b.openRevisions {
-		if breaker := t.snapshot.openBreakerOf(r); breaker != nil {
-			t.decision.Failing = append(t.decision.Failing, Failing{Workload: r.workload, Revision: r.revision, Proven: !r.unproven, View: breaker.View()})
+		if breaker := cy.snapshot.openBreakerOf(r); breaker != nil {
+			cy.decision.Failing = append(cy.decision.Failing, Failing{Workload: r.workload, Revision: r.revision, Proven: !r.unproven, View: breaker.View()})
 		}
 	}
-	t.tellRollouts(b)
+	cy.tellRollouts(b)
 	for _, n := range b.failingNodes {
-		if t.snapshot.avoids(n) {
-			t.decision.Failing = append(t.decision.Failing, Failing{Node: n.ID, View: n.breaker.View()})
+		if cy.snapshot.avoids(n) {
+			cy.decision.Failing = append(cy.decision.Failing, Failing{Node: n.ID, View: n.breaker.View()})
 		}
 	}
 }

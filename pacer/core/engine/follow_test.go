@@ -16,15 +16,15 @@ import (
 	"github.com/pullpace/pace/pacer/core/quota"
 )
 
-// followed is a machine with nodes in three zones that report their room, and an account with that many units left.
-func followed(limit, left core.Units, nodes, room int) *machine {
+// followed is a machine with nodes in three zones that report their capacity, and an account with that many units left.
+func followed(limit, left core.Units, nodes, capacity int) *machine {
 	m := newMachine(limit, time.Hour, 0, quota.Settings{})
 	var ids []core.NodeID
 	for i := range nodes {
 		id := core.NodeID(fmt.Sprintf("n%d", i))
 		ids = append(ids, id)
 		m.observe(Event{Node: &Node{ID: id, Zone: string(rune('a' + i%3))}})
-		m.spare(id, room)
+		m.spare(id, capacity)
 	}
 	m.observe(Event{Pool: &Pool{ID: "all", Nodes: ids}})
 	for range limit - left {
@@ -74,11 +74,11 @@ func sentTo(d Decision, group core.GroupID) (pods map[core.NodeID]int, units cor
 func TestPodsFollowTheirImageIfTheWaitIsWorthThePrice(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct {
-		limit, left core.Units
-		room, pods  int
-		follow      Follow
-		nodes       int // with pods; 0: the scheduler chooses
-		units       core.Units
+		limit, left    core.Units
+		capacity, pods int
+		follow         Follow
+		nodes          int // with pods; 0: the scheduler chooses
+		units          core.Units
 	}{
 		"plenty is left: the scheduler chooses":         {1000, 1000, 30, 12, Follow{MinNodes: 3}, 0, 12},
 		"half would be left":                            {100, 62, 30, 12, Follow{MinNodes: 3}, 0, 12},
@@ -96,7 +96,7 @@ func TestPodsFollowTheirImageIfTheWaitIsWorthThePrice(t *testing.T) {
 	for name, tc := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			m := followed(tc.limit, tc.left, 15, tc.room)
+			m := followed(tc.limit, tc.left, 15, tc.capacity)
 			m.follower("web", tc.follow, tc.pods)
 			d := m.decide()
 			pods, units := sentTo(d, "web")
@@ -164,8 +164,8 @@ func TestNoNodeCarriesMoreThanHalf(t *testing.T) {
 func TestPodsThatReplaceLostOnesFollowTheirImage(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {
-		room, onWarm, nodes int
-		units               core.Units
+		capacity, onWarm, nodes int
+		units                   core.Units
 	}{
 		"room for all":    {8, 4, 2, 1},
 		"room for two":    {2, 2, 4, 3}, // the other 6 take 2 places on each of 3 nodes
@@ -173,15 +173,15 @@ func TestPodsThatReplaceLostOnesFollowTheirImage(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			m := followed(100, 0, 15, tc.room)
+			m := followed(100, 0, 15, tc.capacity)
 			m.observe(Event{Node: &Node{ID: "n3", Zone: "a", Images: []core.Image{"web"}}})
 			m.groupAs(Group{ID: "web", Workload: "web", Class: core.ClassRollout, Lane: LaneRepair, Follow: &Follow{MinNodes: 3, Nominate: true}}, 8)
 			d := m.decide()
-			if told := slices.ContainsFunc(d.Releases, func(r Release) bool { return r.Only }); told != (tc.onWarm > 0) {
+			if told := slices.ContainsFunc(d.Releases, func(r Release) bool { return r.Nominate }); told != (tc.onWarm > 0) {
 				t.Errorf("pods are told to go to n3: %t, with %d of them there", told, tc.onWarm)
 			}
 			pods, units := sentTo(d, "web")
-			if len(d.Holds) != 0 || pods["n3"] != tc.onWarm || len(pods) != tc.nodes || tc.room > 0 && units != tc.units {
+			if len(d.Holds) != 0 || pods["n3"] != tc.onWarm || len(pods) != tc.nodes || tc.capacity > 0 && units != tc.units {
 				t.Errorf("pods go to %v for %d units and %+v is held, want %d on n3, %d nodes and %d units", pods, units, d.Holds, tc.onWarm, tc.nodes, tc.units)
 			}
 		})
@@ -191,7 +191,7 @@ func TestPodsThatReplaceLostOnesFollowTheirImage(t *testing.T) {
 // Four pods come one after the other, and each goes at once. They get two nodes, even if they come faster than readings.
 func TestPodsThatComeOneByOneDoNotStandOnOneNode(t *testing.T) {
 	t.Parallel()
-	for _, every := range []time.Duration{10 * time.Second, time.Second} { // after a second, no reading contains the first pull yet
+	for _, every := range []time.Duration{10 * time.Second, time.Second} { // after a second, no probe result contains the first pull yet
 		m := followed(100, 2, 15, 30)
 		web := Group{ID: "web", Workload: "web", Class: core.ClassRollout, Lane: LaneRepair, Follow: &Follow{MinNodes: 3}}
 		nodes := map[core.NodeID]int{}
@@ -350,7 +350,7 @@ func TestNoHoldIsNeedless(t *testing.T) {
 	})
 }
 
-// The reserve keeps what a rollback would really pull. That is nothing while nodes with room have the old image.
+// The reserve keeps what a rollback would really pull. That is nothing while nodes with capacity have the old image.
 func TestGoingBackCostsWhatItPulls(t *testing.T) {
 	t.Parallel()
 	for old, want := range map[int]core.Units{3: 0, 1: 2, 0: 3} {

@@ -33,7 +33,7 @@ func TestASeriesThatHasSpentHalfOfTheQuotaCountsForMore(t *testing.T) {
 		m.probe()
 		m.follower("web", Follow{MinNodes: 3}, 5)
 		m.decide()
-		if got := m.engine.last.turn.candidates[0].gainIfSpread; got != tc.want {
+		if got := m.engine.last.cycle.candidates[0].gainIfSpread; got != tc.want {
 			t.Errorf("%s: the gain is %s, want %s", name, got, tc.want)
 		}
 	}
@@ -63,7 +63,7 @@ func TestScaleUpsThatBeginTogetherAreASeries(t *testing.T) {
 			}
 		}
 		m.decide()
-		if got := m.engine.last.turn.candidates[0].gainIfSpread; got != tc.want {
+		if got := m.engine.last.cycle.candidates[0].gainIfSpread; got != tc.want {
 			t.Errorf("%s: the gain is %s, want %s", name, got, tc.want)
 		}
 	}

@@ -13,21 +13,21 @@ import (
 // The gain of packing is the wait that it saves. It is compared with [placement.Packing.Price].
 
 // gain returns the wait that packing saves a candidate, with the present demand on its accounts.
-func (t *turn) gain(c *candidate) (wait time.Duration) {
+func (cy *cycle) gain(c *candidate) (wait time.Duration) {
 	for _, a := range c.accounts {
 		if c.pullsFrom(a.account) {
-			wait = max(wait, t.gainOn(a, c))
+			wait = max(wait, cy.gainOn(a, c))
 		}
 	}
 	return wait
 }
 
-func (t *turn) gainOn(a *accountState, c *candidate) time.Duration {
-	if a.supply.State == supply.Down && !t.snapshot.hasCachedPlace(c.group) {
+func (cy *cycle) gainOn(a *accountState, c *candidate) time.Duration {
+	if a.supply.State == supply.Down && !cy.snapshot.hasCachedPlace(c.group) {
 		return 0 // a pull that pods share fails like any other
 	}
 	asked := a.ofPods
-	if slices.ContainsFunc(c.group.Images, func(u ImageUse) bool { return u.Always && t.snapshot.headNeedsQuota(u.Image, a) }) {
+	if slices.ContainsFunc(c.group.Images, func(u ImageUse) bool { return u.Always && cy.snapshot.headNeedsQuota(u.Image, a) }) {
 		asked.Units++ // see keepsLastUnit
 	}
 	wait := a.waitOf(c.group, asked)
@@ -36,19 +36,19 @@ func (t *turn) gainOn(a *accountState, c *candidate) time.Duration {
 	}
 	if c.group.Lane == LaneRepair && a.supply.LacksNow(asked.Units) {
 		// A replacement does not wait at its gate. It would be throttled, and then be evicted; see gainOfRescue.
-		wait = max(wait, a.supply.WaitAfter429(t.now))
+		wait = max(wait, a.supply.WaitAfter429(cy.now))
 	}
 	if wouldFail := a.supply.LacksNow(asked.Units) || !a.supply.Serves(); wouldFail && c.group.repairsPacked() {
 		return max(wait, placement.WorthAnyPacking)
 	}
-	if a.supply.State != supply.Limited || wait >= supply.LongestForecast || t.seldomCharged(c, a.account) || c.repairsPayEach() {
+	if a.supply.State != supply.Limited || wait >= supply.LongestForecast || cy.seldomCharged(c, a.account) || c.repairsPayEach() {
 		return wait
 	}
 	if c.awaitsNodes() { // the steps of a scale-up add up while its nodes boot, so that series needs no forecast
 		return max(wait, a.supply.Forecast(asked.Units, false))
 	}
-	// Pods without room are priced as if each got a node to itself, which is many times what they will cost.
-	inSeries := t.snapshot.continuesSeries(a, c.group.revision) || t.repairsBlindly(c, a)
+	// Pods without capacity are priced as if each got a node to itself, which is many times what they will cost.
+	inSeries := cy.snapshot.continuesSeries(a, c.group.revision) || cy.repairsBlindly(c, a)
 	return max(wait, a.supply.Forecast(asked.Units-a.onNewNodes, inSeries))
 }
 
@@ -58,9 +58,9 @@ func (g *group) repairsPacked() bool { return g.Lane == LaneRepair && g.revision
 
 // seldomCharged reports whether an account is not charged for every pull of a candidate's images, as
 // behind a mirror, declared or not. Its reservations then say more than is spent.
-func (t *turn) seldomCharged(c *candidate, a *account) bool {
+func (cy *cycle) seldomCharged(c *candidate, a *account) bool {
 	return a.Settings.Mirrored || !slices.ContainsFunc(c.charges, func(charge charge) bool {
-		return charge.account == a && t.snapshot.prices.meanPrice(charge.ask.Image, a) >= 1
+		return charge.account == a && cy.snapshot.prices.meanPrice(charge.ask.Image, a) >= 1
 	})
 }
 
@@ -72,9 +72,9 @@ func (c *candidate) repairsPayEach() bool {
 
 // repairsBlindly reports whether repairs have to start on a probe result that may be out of date. Whoever has used the quota so far
 // may have taken the rest, as in a series.
-func (t *turn) repairsBlindly(c *candidate, a *accountState) bool {
+func (cy *cycle) repairsBlindly(c *candidate, a *accountState) bool {
 	since := c.group.heldSince
-	return c.group.Lane == LaneRepair && !a.unlimited && (!a.usable || (t.now.Sub(since) >= readingWithin && a.ledger.LastAttempt().Before(since)))
+	return c.group.Lane == LaneRepair && !a.unlimited && (!a.usable || (cy.now.Sub(since) >= readingWithin && a.ledger.LastAttempt().Before(since)))
 }
 
 // continuesSeries reports whether at least two bursts of pods have drawn on an account shortly before the last one of a revision.
@@ -107,16 +107,16 @@ func (s *snapshot) drawsOn(r *revision, a *account) bool {
 //
 // Example: 4 units pay for 2 pulls at a guessed price of 2, so 8 pods get two nodes. Only 3 pods go to each node at first. Seconds
 // later a pull is known to cost 1, and the other pods get two more nodes.
-func (t *turn) awaitsPriceUntil(c *candidate, to *placement.Node) stamp.Time {
+func (cy *cycle) awaitsPriceUntil(c *candidate, to *placement.Node) stamp.Time {
 	together := to.Pods + 1
 	if 2*together < c.packing.Pods || to.HasImages() || !c.packing.Concentrates(together) {
 		return stamp.None
 	}
 	until := c.group.revision.burstAt.Add(placement.PriceOfSoundSpread)
 	learns := func(a *accountState) bool {
-		return a.guessed && a.supply.State == supply.Limited && !a.ledger.Exhausted(t.now) && len(a.account.pulls)+a.pullsToStart > 0
+		return a.guessed && a.supply.State == supply.Limited && !a.ledger.Exhausted(cy.now) && len(a.account.pulls)+a.pullsToStart > 0
 	}
-	if t.snapshot.prices.now < until && slices.ContainsFunc(c.accounts, learns) {
+	if cy.snapshot.prices.now < until && slices.ContainsFunc(c.accounts, learns) {
 		return until
 	}
 	return stamp.None
@@ -147,23 +147,23 @@ func (w waitingPod) untilNextAttempt(now stamp.Time) time.Duration {
 // gainOfRescue returns how much sooner a pod that waits on its node would start on one that has its images. A pod that has
 // waited for some time will wait about as long again. After a 5xx error or a timeout, the next attempt is likely to get through, unless
 // the registry is down.
-func (t *turn) gainOfRescue(waiting waitingPod) time.Duration {
+func (cy *cycle) gainOfRescue(waiting waitingPod) time.Duration {
 	p := waiting.pod
 	g := p.group.Get()
-	wait := t.snapshot.prices.now.Sub(p.boundSince())
+	wait := cy.snapshot.prices.now.Sub(p.boundSince())
 	f := p.failureOf(waiting.image)
 	unanswered := f != nil && f.outage
 	if p.waitsInBackOff() && unanswered {
-		wait = waiting.untilNextAttempt(t.snapshot.prices.now)
+		wait = waiting.untilNextAttempt(cy.snapshot.prices.now)
 	}
-	for _, u := range t.cluster.uses(g) {
+	for _, u := range cy.cluster.uses(g) {
 		payer := u.accountOn(p.node.Get())
 		if u.image != waiting.image || payer == nil {
 			continue
 		}
-		a := t.snapshot.of(payer)
+		a := cy.snapshot.of(payer)
 		asked := a.ofPods
-		asked.Units += max(1, t.snapshot.prices.price(u.image, payer))
+		asked.Units += max(1, cy.snapshot.prices.price(u.image, payer))
 		wait = max(wait, a.waitOf(g, asked))
 		if f != nil && f.throttled {
 			wait = max(wait, a.supply.WaitAfter429(f.failedAt.Time()))

@@ -68,7 +68,7 @@ func (g *group) podsToCome() int { return max(g.More, 0) }
 const assumedPerNode = 10
 
 // podsPerNewNode returns how many pods of the group fit on a node that an autoscaler adds.
-func (g *group) podsPerNewNode() int { return cmp.Or(g.Room.PerNode, assumedPerNode) }
+func (g *group) podsPerNewNode() int { return cmp.Or(g.Capacity.PerNode, assumedPerNode) }
 
 func (g *group) addHeld(now time.Time, p *pod) {
 	if len(g.held.pods) == 0 {
@@ -132,11 +132,11 @@ func (g *group) countHeld(p *pod, delta int) {
 	if p.foreignGate {
 		g.foreignGated += delta
 	}
-	if p.goNow {
-		g.goNow += delta
+	if p.releaseNow {
+		g.releaseNow += delta
 	}
-	if p.goFirst {
-		g.goFirst += delta
+	if p.expedited {
+		g.expedited += delta
 	}
 	if p.prepared != nil {
 		g.prepared += delta

@@ -17,7 +17,7 @@ func (f groupFilter) passes(g *group) bool {
 	case failing:
 		return g.failing > 0
 	case mayGrow:
-		return g.Room != nil
+		return g.Capacity != nil
 	}
 	return g.More > 0 || len(g.Back) > 0
 }

@@ -60,7 +60,7 @@ func newGrower(t *rapid.T) *grower {
 		}
 		g.seeNode(n)
 	}
-	g.seeRoom()
+	g.seeCapacity()
 	return g
 }
 
@@ -86,28 +86,28 @@ func (g *grower) seeNode(n *grown) {
 	g.observe(Event{Pod: p})
 }
 
-// room returns how many pods the nodes have room for, with those that are coming.
-func (g *grower) room() (room Room) {
+// capacity returns how many pods the nodes have capacity for, with those that are coming.
+func (g *grower) capacity() (capacity Capacity) {
 	for _, n := range g.nodes {
 		if free := g.places - n.pods; free > 0 {
-			room.Pods += free
-			room.Nodes++
+			capacity.Pods += free
+			capacity.Nodes++
 		}
 	}
-	return room
+	return capacity
 }
 
-// seeRoom observes the pool and its room.
-func (g *grower) seeRoom() {
-	room := g.room()
+// seeCapacity observes the pool and its capacity.
+func (g *grower) seeCapacity() {
+	capacity := g.capacity()
 	growth := &Growth{}
 	for _, image := range agents {
 		growth.Bundle = append(growth.Bundle, hubUse(image))
 	}
 	g.observe(Event{Pool: &Pool{ID: "all", Nodes: slices.Sorted(maps.Keys(g.nodes)), Growth: growth}})
 	for _, name := range []core.GroupID{"web", "api"} {
-		seen := room
-		g.observe(Event{Group: &Group{ID: name, Namespace: string(name), Workload: string(name), Class: core.ClassRollout, Pool: "all", Room: &seen, Images: []ImageUse{hubUse(core.Image(name))}}})
+		seen := capacity
+		g.observe(Event{Group: &Group{ID: name, Namespace: string(name), Workload: string(name), Class: core.ClassRollout, Pool: "all", Capacity: &seen, Images: []ImageUse{hubUse(core.Image(name))}}})
 	}
 }
 
@@ -128,7 +128,7 @@ func (g *grower) send(n *grown, image core.Image) {
 	}
 }
 
-// schedule binds a pod to a node that has room.
+// schedule binds a pod to a node that has capacity.
 func (g *grower) schedule() {
 	pods := g.phase(PodUnbound, every)
 	var nodes []core.NodeID
@@ -145,10 +145,10 @@ func (g *grower) schedule() {
 	n.pods++
 	g.send(n, p.image)
 	g.see(p)
-	g.seeRoom()
+	g.seeCapacity()
 }
 
-// scale requests nodes, at most one for each pod that finds no room.
+// scale requests nodes, at most one for each pod that finds no capacity.
 func (g *grower) scale() {
 	lack := len(g.phase(PodUnbound, every))
 	for _, n := range g.nodes {
@@ -160,7 +160,7 @@ func (g *grower) scale() {
 	for range rapid.IntRange(1, lack).Draw(g.t, "asked for") {
 		g.seeNode(g.node(PodUnbound))
 	}
-	g.seeRoom()
+	g.seeCapacity()
 }
 
 // arrive lets requested nodes come. They are held, or pull for themselves at once.
@@ -173,7 +173,7 @@ func (g *grower) arrive() {
 			g.seeNode(n)
 		}
 	}
-	g.seeRoom()
+	g.seeCapacity()
 }
 
 // pull goes on with the pulls of nodes, and ends those of pods.
@@ -217,11 +217,11 @@ func (g *grower) decideAndGo() {
 	}
 	d.Releases = slices.DeleteFunc(d.Releases, func(r Release) bool { return r.Group == "nodes" })
 	g.carryOut(d)
-	g.seeRoom()
+	g.seeCapacity()
 }
 
-// TestAnAutoscalerSeesWhoNeedsNodes makes pods where there is little room, and an autoscaler adds nodes as it likes. After
-// each decision only pods wait that find room on the nodes that are there or coming.
+// TestAnAutoscalerSeesWhoNeedsNodes makes pods where there is little capacity, and an autoscaler adds nodes as it likes. After
+// each decision only pods wait that find capacity on the nodes that are there or coming.
 func TestAnAutoscalerSeesWhoNeedsNodes(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
@@ -238,8 +238,8 @@ func TestAnAutoscalerSeesWhoNeedsNodes(t *testing.T) {
 				g.probe()
 			case "decide":
 				g.decideAndGo()
-				if held, room := len(g.phase(PodGated, every)), g.room().Pods-len(g.phase(PodUnbound, every)); held > max(0, room) {
-					t.Fatalf("%d pods are held, and nodes have room for %d more", held, room)
+				if held, capacity := len(g.phase(PodGated, every)), g.capacity().Pods-len(g.phase(PodUnbound, every)); held > max(0, capacity) {
+					t.Fatalf("%d pods are held, and nodes have room for %d more", held, capacity)
 				}
 			case "schedule":
 				g.schedule()

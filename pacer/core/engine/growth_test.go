@@ -20,8 +20,8 @@ func hubUse(image core.Image) ImageUse {
 }
 
 // growing is a machine with nodes that have the image app, in a pool that grows. Twenty pods of web are held, and
-// room says how many of them fit.
-func growing(nodes int, growth *Growth, room *Room) *machine {
+// capacity says how many of them fit.
+func growing(nodes int, growth *Growth, capacity *Capacity) *machine {
 	m := newMachine(10, time.Hour, nodes, quota.Settings{})
 	ids := m.world.Events[len(m.world.Events)-1].Pool.Nodes
 	for _, id := range ids {
@@ -31,7 +31,7 @@ func growing(nodes int, growth *Growth, room *Room) *machine {
 		m.observe(Event{Shape: &ImageShape{Image: image, Manifests: 1}})
 	}
 	m.observe(Event{Pool: &Pool{ID: "all", Nodes: ids, Growth: growth}})
-	m.observe(Event{Group: &Group{ID: "web", Namespace: "shop", Workload: "web", Class: core.ClassRollout, Pool: "all", Room: room, Images: []ImageUse{hubUse("app")}}})
+	m.observe(Event{Group: &Group{ID: "web", Namespace: "shop", Workload: "web", Class: core.ClassRollout, Pool: "all", Capacity: capacity, Images: []ImageUse{hubUse("app")}}})
 	for range 20 {
 		m.create("web")
 	}
@@ -40,30 +40,30 @@ func growing(nodes int, growth *Growth, room *Room) *machine {
 	return m
 }
 
-// All nodes have the image. Pods that find room there cost nothing. If there is not room for all, they
-// go at once, so that an autoscaler sees them, however much they cost: each of those beyond the room may bring a cold node, with everything that such a node pulls.
-func TestPodsBeyondTheRoomPayForTheNodesThatTheyMayBring(t *testing.T) {
+// All nodes have the image. Pods that find capacity there cost nothing. If there is not capacity for all, they
+// go at once, so that an autoscaler sees them, however much they cost: each of those beyond the capacity may bring a cold node, with everything that such a node pulls.
+func TestPodsBeyondTheCapacityPayForTheNodesThatTheyMayBring(t *testing.T) {
 	t.Parallel()
 	bundle := &Growth{Bundle: []ImageUse{hubUse("agent"), hubUse("side")}}
 	tests := map[string]struct {
-		growth *Growth
-		room   *Room
-		want   []Release // without preferred nodes
+		growth   *Growth
+		capacity *Capacity
+		want     []Release // without preferred nodes
 	}{
-		"a pool that does not grow": {nil, &Room{}, []Release{{Group: "web", Count: 20, Reason: core.Warm}}},
+		"a pool that does not grow": {nil, &Capacity{}, []Release{{Group: "web", Count: 20, Reason: core.Warm}}},
 		"room that nobody knows of": {bundle, nil, []Release{{Group: "web", Count: 20, Reason: core.Warm}}},
-		"room for all":              {bundle, &Room{Pods: 20, Nodes: 4}, []Release{{Group: "web", Count: 20, Reason: core.Warm}}},
-		"no room":                   {&Growth{}, &Room{}, []Release{{Group: "web", Count: 20, Reason: core.Budget, Cost: []Cost{{hub, 20}}}}},
-		"room for four": {&Growth{}, &Room{Pods: 4, Nodes: 2}, []Release{
+		"room for all":              {bundle, &Capacity{Pods: 20, Nodes: 4}, []Release{{Group: "web", Count: 20, Reason: core.Warm}}},
+		"no room":                   {&Growth{}, &Capacity{}, []Release{{Group: "web", Count: 20, Reason: core.Budget, Cost: []Cost{{hub, 20}}}}},
+		"room for four": {&Growth{}, &Capacity{Pods: 4, Nodes: 2}, []Release{
 			{Group: "web", Count: 20, Reason: core.Budget, Cost: []Cost{{hub, 16}}}}},
-		"no room, and nodes with a bundle of two": {bundle, &Room{}, []Release{{Group: "web", Count: 20, Reason: core.Budget, Cost: []Cost{{hub, 60}}}}},
-		"nodes that come with all":                {&Growth{Bundle: bundle.Bundle, Images: []core.Image{"app", "agent", "side"}}, &Room{}, []Release{{Group: "web", Count: 20, Reason: core.Warm}}},
-		"nodes that come with the image":          {&Growth{Bundle: bundle.Bundle, Images: []core.Image{"app"}}, &Room{}, []Release{{Group: "web", Count: 20, Reason: core.Budget, Cost: []Cost{{hub, 40}}}}},
+		"no room, and nodes with a bundle of two": {bundle, &Capacity{}, []Release{{Group: "web", Count: 20, Reason: core.Budget, Cost: []Cost{{hub, 60}}}}},
+		"nodes that come with all":                {&Growth{Bundle: bundle.Bundle, Images: []core.Image{"app", "agent", "side"}}, &Capacity{}, []Release{{Group: "web", Count: 20, Reason: core.Warm}}},
+		"nodes that come with the image":          {&Growth{Bundle: bundle.Bundle, Images: []core.Image{"app"}}, &Capacity{}, []Release{{Group: "web", Count: 20, Reason: core.Budget, Cost: []Cost{{hub, 40}}}}},
 	}
 	for name, tc := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			d := growing(4, tc.growth, tc.room).decide()
+			d := growing(4, tc.growth, tc.capacity).decide()
 			for i := range d.Releases {
 				d.Releases[i].Nodes, d.Releases[i].Rest = nil, false
 			}
@@ -98,13 +98,13 @@ func TestNewNodesDrawOnTheAccountsOfTheirEgress(t *testing.T) {
 	}
 }
 
-// Two groups see the same room, and each must expect the other to take it.
-func TestRoomIsNotGivenTwice(t *testing.T) {
+// Two groups see the same capacity, and each must expect the other to take it.
+func TestCapacityIsNotGivenTwice(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct {
-		room int
-		size Size // of a pod of api; one of web asks for 100 m and 1000 bytes
-		want core.Units
+		capacity int
+		size     Size // of a pod of api; one of web asks for 100 m and 1000 bytes
+		want     core.Units
 	}{
 		"alike":         {4, Size{MilliCPU: 100, Memory: 1000}, 4 + 4},
 		"room for both": {8, Size{MilliCPU: 100, Memory: 1000}, 0},
@@ -113,7 +113,7 @@ func TestRoomIsNotGivenTwice(t *testing.T) {
 		"of no size":    {8, Size{}, 0},
 	}
 	for name, tc := range tests {
-		m := growing(4, &Growth{}, &Room{Pods: tc.room, Nodes: 4})
+		m := growing(4, &Growth{}, &Capacity{Pods: tc.capacity, Nodes: 4})
 		web := m.engine.cluster.groups["web"].Group
 		web.Size = Size{MilliCPU: 100, Memory: 1000}
 		api := web
@@ -125,7 +125,7 @@ func TestRoomIsNotGivenTwice(t *testing.T) {
 			}
 		}
 		if got := m.reserved(); got != tc.want {
-			t.Errorf("%s: %d units are set aside for eight pods and %d places, want %d", name, got, tc.room, tc.want)
+			t.Errorf("%s: %d units are set aside for eight pods and %d places, want %d", name, got, tc.capacity, tc.want)
 		}
 	}
 	g, large := &group{Group: Group{Size: Size{MilliCPU: 100, Memory: 1000}}}, &group{Group: Group{Size: Size{MilliCPU: 50, Memory: 2500}}}
@@ -134,12 +134,12 @@ func TestRoomIsNotGivenTwice(t *testing.T) {
 	}
 }
 
-// Four pods go and find no room. A node is requested that takes thirty, arrives and takes them. The reserved units
+// Four pods go and find no capacity. A node is requested that takes thirty, arrives and takes them. The reserved units
 // shrink at each step, and nothing is reserved twice.
 func TestAComingNodeHandsOnWhatIsSetAsideForIt(t *testing.T) {
 	t.Parallel()
 	growth := &Growth{Bundle: []ImageUse{hubUse("agent")}}
-	m := growing(2, growth, &Room{})
+	m := growing(2, growth, &Capacity{})
 	for _, id := range m.held("web")[4:] {
 		m.observe(Event{PodGone: id})
 		delete(m.pods, id)
@@ -157,7 +157,7 @@ func TestAComingNodeHandsOnWhatIsSetAsideForIt(t *testing.T) {
 	m.observe(Event{Group: &Group{ID: "nodes", Workload: "NodePool/general", Class: core.ClassNodeCritical, Pinned: true, Pool: "all", Images: growth.Bundle}})
 	m.observe(Event{Node: &Node{ID: "claim/1", Coming: true}})
 	m.observe(Event{Pool: &Pool{ID: "all", Nodes: []core.NodeID{"n0", "n1", "claim/1"}, Growth: growth}})
-	web.Room = &Room{Pods: 30, Nodes: 1}
+	web.Capacity = &Capacity{Pods: 30, Nodes: 1}
 	m.observe(Event{Group: &web})
 	m.observe(Event{Pod: &Pod{ID: "claim/1", Group: "nodes", Phase: PodBound, Node: "claim/1", Created: m.now}})
 	want("one node is asked for that takes them all", 2)
@@ -172,7 +172,7 @@ func TestAComingNodeHandsOnWhatIsSetAsideForIt(t *testing.T) {
 	for _, id := range m.phase(PodUnbound, every) {
 		m.bind(id, "n2")
 	}
-	web.Room = &Room{Pods: 26, Nodes: 1}
+	web.Capacity = &Capacity{Pods: 26, Nodes: 1}
 	m.observe(Event{Group: &web})
 	want("the pods are bound to it, and share one pull", 2)
 }
@@ -182,7 +182,7 @@ func TestAComingNodeHandsOnWhatIsSetAsideForIt(t *testing.T) {
 func TestWhatWasNeverSentIsFreeAtOnce(t *testing.T) {
 	t.Parallel()
 	for coming, want := range map[bool]core.Units{true: 0, false: 1} {
-		m := growing(1, &Growth{}, &Room{Pods: 20, Nodes: 1})
+		m := growing(1, &Growth{}, &Capacity{Pods: 20, Nodes: 1})
 		m.observe(Event{Group: &Group{ID: "nodes", Workload: "NodePool/general", Pinned: true, Pool: "all", Images: []ImageUse{hubUse("agent")}}})
 		m.observe(Event{Node: &Node{ID: "new", Coming: coming}})
 		m.observe(Event{Pod: &Pod{ID: "new", Group: "nodes", Phase: PodBound, Node: "new", Created: m.now}})
@@ -197,12 +197,12 @@ func TestWhatWasNeverSentIsFreeAtOnce(t *testing.T) {
 	}
 }
 
-// TestGrowthLeavesNothingBooked changes a pool, its growth and the room of a group in any order while pods wait, and
+// TestGrowthLeavesNothingBooked changes a pool, its growth and the capacity of a group in any order while pods wait, and
 // then removes everything. No units may stay reserved.
 func TestGrowthLeavesNothingBooked(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
-		m := growing(2, &Growth{Bundle: []ImageUse{hubUse("agent")}}, &Room{})
+		m := growing(2, &Growth{Bundle: []ImageUse{hubUse("agent")}}, &Capacity{})
 		m.carryOut(m.decide())
 		for range rapid.IntRange(1, 12).Draw(t, "steps") {
 			g := m.engine.cluster.groups["web"].Group
@@ -214,9 +214,9 @@ func TestGrowthLeavesNothingBooked(t *testing.T) {
 				}
 				m.observe(Event{Pool: &p})
 			case "room":
-				g.Room = nil
+				g.Capacity = nil
 				if rapid.Bool().Draw(t, "known") {
-					g.Room = &Room{Pods: rapid.IntRange(0, 5).Draw(t, "pods"), Nodes: rapid.IntRange(0, 2).Draw(t, "nodes")}
+					g.Capacity = &Capacity{Pods: rapid.IntRange(0, 5).Draw(t, "pods"), Nodes: rapid.IntRange(0, 2).Draw(t, "nodes")}
 				}
 				m.observe(Event{Group: &g})
 			case "pool":

@@ -13,7 +13,7 @@ import (
 func (m *machine) answer(account core.AccountID, status int, remaining core.Units) {
 	m.now = m.now.Add(10 * time.Second)
 	header := quota.Header{Limit: 100, HasLimit: true, Remaining: remaining, HasRemaining: true, Window: time.Hour}
-	m.observe(Event{Reading: &Reading{Account: account, Observation: quota.Observation{SentAt: m.now, Status: status, Header: header}}})
+	m.observe(Event{ProbeResult: &ProbeResult{Account: account, Observation: quota.Observation{SentAt: m.now, Status: status, Header: header}}})
 }
 
 // alwaysPulling declares the group web with imagePullPolicy Always, and creates some of its pods.

@@ -9,7 +9,7 @@ import (
 // heldNodes is the held nodes of a candidate. They are released spread over egress groups and zones, the oldest of each first.
 type heldNodes struct {
 	queue    *nodeQueue         // only read
-	released map[*pod]bool      // the pods that this turn has released
+	released map[*pod]bool      // the pods that this cycle has released
 	passed   map[egressZone]int // how many of the oldest in a zone are known to be among them
 	// egressPulls and zonePulls count the nodes that pull there already, or are released.
 	egressPulls map[string]int

@@ -11,7 +11,7 @@ import (
 // maxManifests is how many manifests a cold pull may request: the index and that of the platform.
 const maxManifests = 2
 
-// exemptionDoubtedFor is how long an image is not believed to be exempt after a pull of it was throttled.
+// exemptionDoubtedFor is how long an image is not assumed to be exempt after a pull of it was throttled.
 const exemptionDoubtedFor = 24 * time.Hour
 
 // imageFacts is what registries have told about images.
@@ -35,7 +35,7 @@ const (
 
 // exemption is what is known of an image that was reported as exempt.
 type exemption struct {
-	believed    bool
+	trusted     bool
 	throttledAt time.Time // when a pull of it was last throttled all the same
 }
 
@@ -58,7 +58,7 @@ func (f *imageFacts) exists(image core.Image) bool { return f.manifestCounts[ima
 // isExempt reports whether pulls of an image do not count for an account. A declared limit counts every pull: it is not
 // the one that the headers are about.
 func (f *imageFacts) isExempt(image core.Image, a *account) bool {
-	return a.Settings.Fixed == nil && f.exemptions[image].believed
+	return a.Settings.Fixed == nil && f.exemptions[image].trusted
 }
 
 // observe takes in the registry's last answer about an image that it has.
@@ -70,8 +70,8 @@ func (f *imageFacts) observe(now time.Time, s ImageShape) {
 	f.manifestCounts[s.Image] = manifests
 	known := f.exemptions[s.Image]
 	doubted := now.Sub(known.throttledAt) < exemptionDoubtedFor
-	known.believed = s.Exempt && !doubted
-	if known.believed || doubted {
+	known.trusted = s.Exempt && !doubted
+	if known.trusted || doubted {
 		f.exemptions[s.Image] = known
 	} else {
 		delete(f.exemptions, s.Image)
@@ -92,7 +92,7 @@ func (f *imageFacts) observeAccess(s ImageShape) {
 
 // revokeExemption ends the exemption of an image whose pull was throttled. It reports whether there was one.
 func (f *imageFacts) revokeExemption(now time.Time, image core.Image) bool {
-	if !f.exemptions[image].believed {
+	if !f.exemptions[image].trusted {
 		return false
 	}
 	f.exemptions[image] = exemption{throttledAt: now}

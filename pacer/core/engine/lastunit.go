@@ -19,47 +19,47 @@ import (
 const nextPodsWithin = 5 * time.Minute
 
 // keepsLastUnit reports whether spending that many units would empty an account while pods still have to send a HEAD.
-func (t *turn) keepsLastUnit(a *accountState, units core.Units) bool {
+func (cy *cycle) keepsLastUnit(a *accountState, units core.Units) bool {
 	if units >= a.ceiling {
 		return false // no wait would leave a unit beside these
 	}
-	outlook := t.snapshot.headOutlook(a)
+	outlook := cy.snapshot.headOutlook(a)
 	if !outlook.NeedsQuota || outlook.Finally-a.used > units {
 		return false
 	}
-	if t.now.Before(a.account.headDueUntil) {
-		t.wakeAt(a.account.headDueUntil)
+	if cy.now.Before(a.account.headDueUntil) {
+		cy.wakeAt(a.account.headDueUntil)
 		return true
 	}
-	return slices.ContainsFunc(t.cluster.sortedGroups(), func(g *group) bool { return t.awaitsHeads(g, a) })
+	return slices.ContainsFunc(cy.cluster.sortedGroups(), func(g *group) bool { return cy.awaitsHeads(g, a) })
 }
 
 // awaitsHeads reports whether pods of a group are about to send a HEAD to an account without a pull of their own.
-func (t *turn) awaitsHeads(g *group, a *accountState) bool {
+func (cy *cycle) awaitsHeads(g *group, a *accountState) bool {
 	if (g.Pinned && !g.PullsFirst) || g.startingPods()+g.podsToCome() == 0 {
 		return false
 	}
 	always := false
 	joins := false
-	for _, u := range t.cluster.uses(g) {
-		if slices.Contains(u.accounts, a.account) && t.snapshot.headNeedsQuota(u.image, a) {
+	for _, u := range cy.cluster.uses(g) {
+		if slices.Contains(u.accounts, a.account) && cy.snapshot.headNeedsQuota(u.image, a) {
 			always = always || u.always
-			joins = t.snapshot.headOutlook(a).Proven
+			joins = cy.snapshot.headOutlook(a).Proven
 		}
 	}
 	switch {
 	case g.PullsFirst:
 		// Each replacement asks again for the image that was pulled for it.
-		prePulls := func(standIn *pod) bool { return !t.snapshot.wastesPrePull(standIn) }
+		prePulls := func(standIn *pod) bool { return !cy.snapshot.wastesPrePull(standIn) }
 		return always && (g.prePullPods() > 0 || slices.ContainsFunc(g.held.pods, prePulls))
 	case (always || joins) && joinsPulls(g):
 		return true
 	case !always:
 		return false
-	case len(g.held.pods) > 0 && t.goesWithoutPull(t.candidateOf(g.ID)):
+	case len(g.held.pods) > 0 && cy.goesWithoutPull(cy.candidateOf(g.ID)):
 		return true
 	}
-	return t.startsOnWarmNodes(g)
+	return cy.startsOnWarmNodes(g)
 }
 
 // joinsPulls reports whether a pod of the group waits for the pull of another, or is on its way to do so. A kubelet that
@@ -75,16 +75,16 @@ func joinsPulls(g *group) bool {
 	})
 }
 
-// goesWithoutPull reports whether this turn has released pods of a candidate that cause no pull, or can still do so.
-func (t *turn) goesWithoutPull(c *candidate) bool {
+// goesWithoutPull reports whether this cycle has released pods of a candidate that cause no pull, or can still do so.
+func (cy *cycle) goesWithoutPull(c *candidate) bool {
 	if c.granted > c.paid {
 		return true
 	}
 	s := c.targets
-	if s == nil || c.group.Paused || t.mayGo(c) <= 0 || s.plan.ToPlace <= s.plan.Pulls {
+	if s == nil || c.group.Paused || cy.mayStart(c) <= 0 || s.plan.ToPlace <= s.plan.Pulls {
 		return false
 	}
-	if t.revisionStops(c.group.revision) {
+	if cy.revisionStops(c.group.revision) {
 		return false
 	}
 	return s.chooseWarm(s.plan.BelowShare) != nil
@@ -92,22 +92,22 @@ func (t *turn) goesWithoutPull(c *candidate) bool {
 
 // startsOnWarmNodes reports whether pods of a group are starting on nodes that have its images, or soon will: they are on
 // their way, or the rollout creates them as soon as earlier ones are ready.
-func (t *turn) startsOnWarmNodes(g *group) bool {
+func (cy *cycle) startsOnWarmNodes(g *group) bool {
 	until := g.heldSince.Add(nextPodsWithin)
-	if !t.now.Before(until) {
+	if !cy.now.Before(until) {
 		return false
 	}
 	starts := slices.ContainsFunc(g.bound.pods, func(p *pod) bool { return len(p.pulls) == 0 && len(p.failures) == 0 })
 	unplaced := len(g.unbound.pods) > len(g.unschedulable)+g.inboundPods()
 	more := g.More > 0 && len(g.held.pods) == 0
-	for n := range t.cluster.nodes.each(t.cluster.nodesHavingImages(nil, g, t.cluster.uses(g), true)) {
+	for n := range cy.cluster.nodes.each(cy.cluster.nodesHavingImages(nil, g, cy.cluster.uses(g), true)) {
 		if starts {
 			break
 		}
-		starts = g.inbound[n] > 0 || ((unplaced || more) && t.snapshot.roomOn(g, n, g.revision.podsOn(n)) > 0)
+		starts = g.inbound[n] > 0 || ((unplaced || more) && cy.snapshot.capacityOn(g, n, g.revision.podsOn(n)) > 0)
 	}
 	if starts {
-		t.wakeAt(until)
+		cy.wakeAt(until)
 	}
 	return starts
 }

@@ -114,7 +114,7 @@ func (c *cluster) learnFromTransfer(now time.Time, running *pull, p *pod, seen P
 // stalls reports whether pulls of an account have stalled just now.
 func (a *account) stalls(now time.Time) bool {
 	limit := a.learnedLimit(now)
-	return limit != nil && limit.Strain == feedback.StrainSlow && now.Sub(limit.Last) <= TurnIdle
+	return limit != nil && limit.Strain == feedback.StrainSlow && now.Sub(limit.Last) <= CycleIdle
 }
 
 // stalledPull returns a pull for which a pod has waited a minute while its registry does not keep up, or nil.

@@ -33,7 +33,7 @@ func TestPullsWaitForTheRetryAfterOfAProbe(t *testing.T) {
 		e.Observe(now, Event{Pool: &Pool{ID: "all", Nodes: nodes}})
 		for range 5 {
 			now = now.Add(time.Minute)
-			e.Observe(now, Event{Reading: &Reading{Account: hub, Observation: quota.Observation{SentAt: now, Status: 200}}})
+			e.Observe(now, Event{ProbeResult: &ProbeResult{Account: hub, Observation: quota.Observation{SentAt: now, Status: 200}}})
 		}
 		for _, app := range []string{"first", "next"} {
 			images := []ImageUse{{Image: core.Image("hub/" + app), Accounts: []core.AccountID{hub}}}
@@ -46,7 +46,7 @@ func TestPullsWaitForTheRetryAfterOfAProbe(t *testing.T) {
 		}
 		now = now.Add(tc.probeAfter)
 		answer := quota.Observation{SentAt: now, Status: tc.status, Header: quota.Header{RetryAfter: tc.retryAfter}}
-		e.Observe(now, Event{Reading: &Reading{Account: hub, Observation: answer}})
+		e.Observe(now, Event{ProbeResult: &ProbeResult{Account: hub, Observation: answer}})
 		e.Observe(now, Event{Pod: &Pod{ID: "next", Group: "next", Phase: PodGated, Created: now}})
 		var waited time.Duration
 		for waited < time.Minute && len(e.Ask(now.Add(waited)).Releases) == 0 {

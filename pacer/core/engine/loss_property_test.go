@@ -16,7 +16,7 @@ import (
 )
 
 // loss is a workload that loses a node while the registry refuses every pull. It plays the ReplicaSet controller, the
-// scheduler, the kubelets and the controller's turns, one second at a time.
+// scheduler, the kubelets and the controller's cycles, one second at a time.
 type loss struct {
 	t       *rapid.T
 	engine  *Engine
@@ -42,11 +42,11 @@ type lossPod struct {
 	faults int
 }
 
-// After the first refusal: a turn to evict and one to release. Each of two faults adds the wait for an idle turn or for the
-// first back-off, which is 5 s, and a turn.
+// After the first refusal: a cycle to evict and one to release. Each of two faults adds the wait for an idle cycle or for the
+// first back-off, which is 5 s, and a cycle.
 const (
 	lossFaults   = 2
-	rescueWithin = 2*time.Second + lossFaults*(TurnIdle+time.Second)
+	rescueWithin = 2*time.Second + lossFaults*(CycleIdle+time.Second)
 )
 
 // A throttled pod ends up within seconds on a node that has its image and capacity, if that keeps the spread sound. That holds whatever
@@ -62,7 +62,7 @@ func TestAThrottledPodReachesANodeWithItsImageWithinSeconds(t *testing.T) {
 			if rapid.IntRange(0, 9).Draw(t, "leader") == 9 {
 				l.changeLeader()
 			}
-			l.turn()
+			l.cycle()
 			for _, p := range l.sortedPods() {
 				if p.Phase != PodPulled && !p.stuckSince.IsZero() && l.now.Sub(p.stuckSince) > rescueWithin {
 					t.Fatalf("%s after the first refusal, pod %s is %s on %q; nodes with the image: %v", l.now.Sub(p.stuckSince), p.ID, p.Phase, p.Node, l.hasImage)
@@ -134,7 +134,7 @@ func (l *loss) probe() {
 	if l.reading != nil {
 		answer := *l.reading
 		answer.SentAt = l.now
-		l.engine.Observe(l.now, Event{Reading: &Reading{Account: hub, Observation: answer}})
+		l.engine.Observe(l.now, Event{ProbeResult: &ProbeResult{Account: hub, Observation: answer}})
 	}
 }
 
@@ -256,8 +256,8 @@ func (l *loss) bind(p *lossPod, node core.NodeID) {
 	l.engine.Observe(l.now, l.failure(p))
 }
 
-// turn releases and evicts what the engine says.
-func (l *loss) turn() {
+// cycle releases and evicts what the engine says.
+func (l *loss) cycle() {
 	d := l.engine.Decide(l.now)
 	for _, r := range d.Releases {
 		// Successors of throttled pods are chosen first. The engine counts pods, and all of a group are alike.

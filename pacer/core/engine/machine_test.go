@@ -28,9 +28,9 @@ type machine struct {
 	nextID int
 	denied int
 	probed time.Time
-	// fullTurnsOnly leaves out the brief turn before each decision, as the controller does. A trace has no record of
+	// fullCyclesOnly leaves out the brief turn before each decision, as the controller does. A trace has no record of
 	// brief turns, though they note demand too.
-	fullTurnsOnly bool
+	fullCyclesOnly bool
 	// cached are images that arrived on a node, by both names.
 	cached map[string]bool
 	// peers says that nodes serve each other; arrived is when each image came to its first node.
@@ -96,7 +96,7 @@ func (m *machine) observe(ev Event) {
 
 func (m *machine) decide() Decision {
 	brief, enough := Decision{}, false
-	if !m.fullTurnsOnly {
+	if !m.fullCyclesOnly {
 		brief, enough = m.engine.Brief(m.now)
 	}
 	d := m.engine.Decide(m.now)
@@ -129,7 +129,7 @@ func (m *machine) advance(d time.Duration) {
 
 func (m *machine) probe() {
 	m.probed = m.now
-	m.observe(Event{Reading: &Reading{Account: hub, Observation: quota.Observation{SentAt: m.now, Status: 200, Header: quota.Header{
+	m.observe(Event{ProbeResult: &ProbeResult{Account: hub, Observation: quota.Observation{SentAt: m.now, Status: 200, Header: quota.Header{
 		Limit: m.limit, HasLimit: true, Remaining: m.remaining(), HasRemaining: true, Window: m.window,
 	}}}})
 }

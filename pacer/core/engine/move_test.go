@@ -34,48 +34,48 @@ func discourageN1(m *machine, _ []core.PodID) {
 	m.observe(Event{Pool: &Pool{ID: "all", Nodes: []core.NodeID{"n0", "n1", "n2"}, Discouraged: []core.NodeID{"n1"}}})
 }
 
-// Four of eight pods were refused, and no unit is left. As many are replaced as find room where their image is.
+// Four of eight pods were refused, and no unit is left. As many are replaced as find capacity where their image is.
 func TestRefusedPodsMoveToNodesThatHaveTheirImage(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {
-		room   int
-		follow *Follow
-		edit   func(*machine, []core.PodID)
-		want   int
+		capacity int
+		follow   *Follow
+		edit     func(*machine, []core.PodID)
+		want     int
 	}{
-		"room for all":               {room: 9, follow: &Follow{MinNodes: 3}, want: 4},
-		"room for two":               {room: 2, follow: &Follow{MinNodes: 3}, want: 2},
-		"no room":                    {room: 0, follow: &Follow{MinNodes: 3}},
-		"a node takes one of them":   {room: 9, follow: &Follow{MinNodes: 3, PerNode: 1}, want: 1},
-		"zones alike, it is another": {room: 9, follow: &Follow{MinNodes: 3, EachZone: true}},
-		"nobody sends them":          {room: 9},
-		"one of them is protected": {room: 9, follow: &Follow{MinNodes: 3}, edit: func(m *machine, refused []core.PodID) {
+		"room for all":               {capacity: 9, follow: &Follow{MinNodes: 3}, want: 4},
+		"room for two":               {capacity: 2, follow: &Follow{MinNodes: 3}, want: 2},
+		"no room":                    {capacity: 0, follow: &Follow{MinNodes: 3}},
+		"a node takes one of them":   {capacity: 9, follow: &Follow{MinNodes: 3, PerNode: 1}, want: 1},
+		"zones alike, it is another": {capacity: 9, follow: &Follow{MinNodes: 3, EachZone: true}},
+		"nobody sends them":          {capacity: 9},
+		"one of them is protected": {capacity: 9, follow: &Follow{MinNodes: 3}, edit: func(m *machine, refused []core.PodID) {
 			m.pods[refused[0]].Protected = true
 			m.see(m.pods[refused[0]])
 		}, want: 3},
-		"two of its pods run there": {room: 9, follow: &Follow{MinNodes: 3}, edit: func(m *machine, _ []core.PodID) {
+		"two of its pods run there": {capacity: 9, follow: &Follow{MinNodes: 3}, edit: func(m *machine, _ []core.PodID) {
 			m.runOn("n1", "web")
 			m.runOn("n1", "web")
 		}, want: 3}, // 5 of 10
-		"the pods are stateful": {room: 9, follow: &Follow{MinNodes: 3}, edit: func(m *machine, _ []core.PodID) {
+		"the pods are stateful": {capacity: 9, follow: &Follow{MinNodes: 3}, edit: func(m *machine, _ []core.PodID) {
 			m.likeWeb("web", func(g *Group) { g.Stateful = true })
 		}, want: 1},
-		"a release": {room: 9, follow: &Follow{MinNodes: 3}, edit: func(m *machine, _ []core.PodID) {
+		"a release": {capacity: 9, follow: &Follow{MinNodes: 3}, edit: func(m *machine, _ []core.PodID) {
 			m.groupAs(Group{ID: "web", Workload: "web", Class: core.ClassRollout, Follow: &Follow{MinNodes: 3}}, 0)
 		}, want: 4},
-		"a paused release": {room: 9, follow: &Follow{MinNodes: 3}, edit: func(m *machine, _ []core.PodID) {
+		"a paused release": {capacity: 9, follow: &Follow{MinNodes: 3}, edit: func(m *machine, _ []core.PodID) {
 			m.groupAs(Group{ID: "web", Workload: "web", Class: core.ClassRollout, Follow: &Follow{MinNodes: 3}, Paused: true}, 0)
 		}},
-		"the node is discouraged, and pods are nominated":  {room: 9, follow: &Follow{MinNodes: 3, Nominate: true}, edit: discourageN1, want: 4},
-		"the node is discouraged, and pods only prefer it": {room: 9, follow: &Follow{MinNodes: 3}, edit: discourageN1},
-		"their own node has the image, and asks at each start": {room: 9, follow: &Follow{MinNodes: 3}, edit: func(m *machine, _ []core.PodID) {
+		"the node is discouraged, and pods are nominated":  {capacity: 9, follow: &Follow{MinNodes: 3, Nominate: true}, edit: discourageN1, want: 4},
+		"the node is discouraged, and pods only prefer it": {capacity: 9, follow: &Follow{MinNodes: 3}, edit: discourageN1},
+		"their own node has the image, and asks at each start": {capacity: 9, follow: &Follow{MinNodes: 3}, edit: func(m *machine, _ []core.PodID) {
 			always := m.engine.cluster.groups["web"].Group
 			always.Images = []ImageUse{{Image: "web", Accounts: []core.AccountID{hub}, Always: true}}
 			m.observe(Event{Group: &always})
 			m.observe(Event{Node: &Node{ID: "n0", Images: []core.Image{"web"}}})
 		}},
-		"the node only pulls it": {room: 9, follow: &Follow{MinNodes: 3}, edit: func(m *machine, _ []core.PodID) { m.observe(Event{Node: &Node{ID: "n1", Zone: "b"}}) }},
-		"others are on their way there": {room: 2, follow: &Follow{MinNodes: 3}, edit: func(m *machine, _ []core.PodID) {
+		"the node only pulls it": {capacity: 9, follow: &Follow{MinNodes: 3}, edit: func(m *machine, _ []core.PodID) { m.observe(Event{Node: &Node{ID: "n1", Zone: "b"}}) }},
+		"others are on their way there": {capacity: 2, follow: &Follow{MinNodes: 3}, edit: func(m *machine, _ []core.PodID) {
 			m.observe(Event{Released: &Booking{Pod: m.create("web"), Node: "n1"}})
 		}, want: 1},
 	} {
@@ -83,7 +83,7 @@ func TestRefusedPodsMoveToNodesThatHaveTheirImage(t *testing.T) {
 			t.Parallel()
 			m := followed(100, 0, 3, 0)
 			m.observe(Event{Node: &Node{ID: "n1", Zone: "b", Images: []core.Image{"web"}}})
-			m.spare("n1", tc.room)
+			m.spare("n1", tc.capacity)
 			m.groupAs(Group{ID: "web", Workload: "web", Class: core.ClassRollout, Lane: LaneRepair, Follow: tc.follow}, 0)
 			m.runWebElsewhere(4)
 			refused := m.refusedOn("n0", "web", 4)
@@ -102,13 +102,13 @@ func TestRefusedPodsMoveToNodesThatHaveTheirImage(t *testing.T) {
 	}
 }
 
-// A cluster that grows may have hundreds of refused pods for hours, and each of their attempts brings a turn.
+// A cluster that grows may have hundreds of refused pods for hours, and each of their attempts brings a cycle.
 func TestRefusedPodsAreNotListedWhileNoNodeHasAPlace(t *testing.T) {
 	t.Parallel()
-	for room, want := range []bool{false, true} {
+	for capacity, want := range []bool{false, true} {
 		m := followed(100, 0, 3, 0)
 		m.observe(Event{Node: &Node{ID: "n1", Images: []core.Image{"web"}}})
-		m.spare("n1", room)
+		m.spare("n1", capacity)
 		m.groupAs(Group{ID: "web", Workload: "web", Class: core.ClassRollout, Lane: LaneRepair, Follow: &Follow{MinNodes: 3}}, 0)
 		m.refusedOn("n0", "web", 4)
 		m.advance(time.Second)
@@ -119,7 +119,7 @@ func TestRefusedPodsAreNotListedWhileNoNodeHasAPlace(t *testing.T) {
 			return true
 		})
 		if listed != want {
-			t.Errorf("room for %d: listed is %t, want %t", room, listed, want)
+			t.Errorf("room for %d: listed is %t, want %t", capacity, listed, want)
 		}
 	}
 }
@@ -179,7 +179,7 @@ func TestSuccessorsThatAreThrottledAgainMoveWithABackOff(t *testing.T) {
 	}
 }
 
-// The API server refuses to evict a pod that changed meanwhile. Such a pod is chosen again after an idle turn. One that is
+// The API server refuses to evict a pod that changed meanwhile. Such a pod is chosen again after an idle cycle. One that is
 // being deleted keeps its place for its successor.
 func TestAPodThatWasNotEvictedIsChosenAgain(t *testing.T) {
 	t.Parallel()
@@ -198,7 +198,7 @@ func TestAPodThatWasNotEvictedIsChosenAgain(t *testing.T) {
 			t.Fatalf("%d pods are replaced and a second later %d, want 1 and 0", first, second)
 		}
 		m.observe(Event{Pod: &Pod{ID: refused[0], Group: "web", Phase: PodBound, Node: "n0", Created: created, Terminating: terminating}})
-		if got := moveAfter(TurnIdle); got != want {
+		if got := moveAfter(CycleIdle); got != want {
 			t.Errorf("terminating %t: %d pods are replaced after an idle turn, want %d", terminating, got, want)
 		}
 	}
@@ -241,10 +241,10 @@ func TestARefusalOutlivesTheGroupOfItsPod(t *testing.T) {
 // A refusal from before the PullBudget pauses no account. A pod that joins it would cost nothing, and never start.
 func TestNoPodJoinsAPullThatWasRefusedBeforeItsAccountExisted(t *testing.T) {
 	t.Parallel()
-	for room, want := range []core.NodeID{"", "n1"} { // without room beside its image, the scheduler chooses
+	for capacity, want := range []core.NodeID{"", "n1"} { // without capacity beside its image, the scheduler chooses
 		m := followed(100, 0, 2, 9)
 		m.observe(Event{Node: &Node{ID: "n1", Images: []core.Image{"web"}}})
-		m.spare("n1", room)
+		m.spare("n1", capacity)
 		m.follower("web", Follow{MinNodes: 2}, 0)
 		refused := m.create("web")
 		m.bind(refused, "n0")
@@ -252,7 +252,7 @@ func TestNoPodJoinsAPullThatWasRefusedBeforeItsAccountExisted(t *testing.T) {
 		m.create("web")
 		m.advance(time.Second)
 		if d := m.decide(); len(d.Releases) != 1 || d.Releases[0].Node != want {
-			t.Errorf("room for %d: %+v go and %+v wait, want the pod sent to %q", room, d.Releases, d.Holds, want)
+			t.Errorf("room for %d: %+v go and %+v wait, want the pod sent to %q", capacity, d.Releases, d.Holds, want)
 		}
 	}
 }

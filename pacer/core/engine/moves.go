@@ -57,12 +57,12 @@ type rejection struct {
 // lasts reports whether a move still counts.
 func (m *move) lasts(now time.Time) bool { return !(m.left && m.replaced) && now.Before(m.endsAt()) }
 
-// endsAt returns when a move stops counting. If the pod has not left after an idle turn, the request was probably lost.
+// endsAt returns when a move stops counting. If the pod has not left after an idle cycle, the request was probably lost.
 func (m *move) endsAt() time.Time {
 	if m.left {
 		return m.since.Add(movePlaceFor)
 	}
-	return m.since.Add(TurnIdle)
+	return m.since.Add(CycleIdle)
 }
 
 // nextEnd returns when the next move stops counting without an event, or zero.

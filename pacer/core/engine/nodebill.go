@@ -30,17 +30,17 @@ func newNodeBill() nodeBill {
 	}
 }
 
-func (b *nodeBill) add(t *turn, a *accountState, image core.Image, pulls int) {
+func (b *nodeBill) add(cy *cycle, a *accountState, image core.Image, pulls int) {
 	b.charged[a] = b.charged[a] || pulls > 0
-	b.units[a] += float64(core.Units(pulls) * t.snapshot.prices.leastPrice(image, a.account))
+	b.units[a] += float64(core.Units(pulls) * cy.snapshot.prices.leastPrice(image, a.account))
 }
 
 // addHeldNodes adds the DaemonSets of nodes that are tainted, which no ledger counts yet.
-func (b *nodeBill) addHeldNodes(t *turn) {
-	for _, c := range t.candidates {
+func (b *nodeBill) addHeldNodes(cy *cycle) {
+	for _, c := range cy.candidates {
 		if c.group.Pinned && !c.group.prePulls() {
 			for _, charge := range c.charges {
-				b.add(t, t.snapshot.of(charge.account), charge.ask.Image, min(charge.ask.Cold, c.stillHeld))
+				b.add(cy, cy.snapshot.of(charge.account), charge.ask.Image, min(charge.ask.Cold, c.stillHeld))
 			}
 		}
 	}
@@ -48,21 +48,21 @@ func (b *nodeBill) addHeldNodes(t *turn) {
 
 // addPods adds pods of a candidate, their pulls, and the nodes that they need. It reports whether the quota covers that in
 // time. The DaemonSets of a node pull first, so a node that only they can pay for would start no pod.
-func (b *nodeBill) addPods(t *turn, c *candidate, pods, pulls int) bool {
-	b.addNodes(t, c.group, pods)
+func (b *nodeBill) addPods(cy *cycle, c *candidate, pods, pulls int) bool {
+	b.addNodes(cy, c.group, pods)
 	for i := range c.group.Images {
 		image := c.group.Images[i].Image
-		a := b.payerOnNewNode(t, c, image)
+		a := b.payerOnNewNode(cy, c, image)
 		if a == nil {
 			continue
 		}
 		isFirst := !b.charged[a]
-		b.add(t, a, image, pulls)
-		if t.snapshot.prices.price(image, a.account) == 0 || b.isCovered(t, c, a, isFirst) {
+		b.add(cy, a, image, pulls)
+		if cy.snapshot.prices.price(image, a.account) == 0 || b.isCovered(cy, c, a, isFirst) {
 			continue
 		}
 		// If only a pull can show whether there is quota, one node is needed to try it.
-		if !isFirst || !a.needsTrying() || !t.mayDrip(a, core.Units(b.units[a])) {
+		if !isFirst || !a.needsTrying() || !cy.mayForceRelease(a, core.Units(b.units[a])) {
 			b.short = a
 			return false
 		}
@@ -72,81 +72,81 @@ func (b *nodeBill) addPods(t *turn, c *candidate, pods, pulls int) bool {
 
 // payerOnNewNode returns the account that a new node charges for an image, or nil. If the node may be in one of several egress
 // groups, these take turns. If its egress group does not exist yet, it has a quota of its own.
-func (b *nodeBill) payerOnNewNode(t *turn, c *candidate, image core.Image) (payer *accountState) {
-	growth := t.cluster.pools[c.group.Pool].Growth
+func (b *nodeBill) payerOnNewNode(cy *cycle, c *candidate, image core.Image) (payer *accountState) {
+	growth := cy.cluster.pools[c.group.Pool].Growth
 	for i := range c.charges {
 		charge := &c.charges[i]
 		if charge.ask.Image != image || !charge.ask.Grows || (charge.account.Egress != "" && len(growth.Egress) == 0) {
 			continue
 		}
-		if a := t.snapshot.of(charge.account); payer == nil || b.left(t, c, a) > b.left(t, c, payer) {
+		if a := cy.snapshot.of(charge.account); payer == nil || b.left(cy, c, a) > b.left(cy, c, payer) {
 			payer = a
 		}
 	}
 	return payer
 }
 
-func (b *nodeBill) left(t *turn, c *candidate, a *accountState) core.Units {
-	return t.snapshot.free(a, c.group.Class) - core.Units(b.units[a])
+func (b *nodeBill) left(cy *cycle, c *candidate, a *accountState) core.Units {
+	return cy.snapshot.free(a, c.group.Class) - core.Units(b.units[a])
 }
 
 // isCovered reports whether an account pays the bill by the time that the nodes arrive, without the reserve that the candidate's
 // class may not spend. The first pods wait for three quarters of the limit at most, because their nodes may cost more than the account
 // ever has.
-func (b *nodeBill) isCovered(t *turn, c *candidate, a *accountState, isFirst bool) bool {
+func (b *nodeBill) isCovered(cy *cycle, c *candidate, a *accountState, isFirst bool) bool {
 	bill := core.Units(b.units[a])
 	if isFirst {
 		bill = min(bill, a.ledger.Limit()-a.ledger.Limit()/4)
 	}
-	reserve := t.snapshot.free(a, core.ClassNodeCritical) - t.snapshot.free(a, c.group.Class)
+	reserve := cy.snapshot.free(a, core.ClassNodeCritical) - cy.snapshot.free(a, c.group.Class)
 	units := a.used + reserve + bill
-	lead := t.leadTime(c.group, a)
+	lead := cy.leadTime(c.group, a)
 	if a.supply.Covers(units, lead) {
 		return true
 	}
 	switch { // the quota comes closer without an event
 	case lead == 0:
 	case a.supply.Covers(units, lead+time.Minute):
-		t.expireAt(t.now)
+		cy.expireAt(cy.now)
 	default:
-		t.expireAt(t.now.Add(time.Minute))
+		cy.expireAt(cy.now.Add(time.Minute))
 	}
 	return false
 }
 
 // leadTime returns how long before their quota the pods of a group ask for nodes.
-func (t *turn) leadTime(g *group, a *accountState) time.Duration {
-	growth := t.cluster.pools[g.Pool].Growth
-	isCharged := func(u ImageUse) bool { return slices.Contains(t.cluster.accountsOfNewNode(growth, &u), a.account.ID) }
-	return LeadTime(t.cluster.bootTimeOf(g.Pool), a.ledger.Window(), slices.ContainsFunc(growth.Bundle, isCharged))
+func (cy *cycle) leadTime(g *group, a *accountState) time.Duration {
+	growth := cy.cluster.pools[g.Pool].Growth
+	isCharged := func(u ImageUse) bool { return slices.Contains(cy.cluster.accountsOfNewNode(growth, &u), a.account.ID) }
+	return LeadTime(cy.cluster.bootTimeOf(g.Pool), a.ledger.Window(), slices.ContainsFunc(growth.Bundle, isCharged))
 }
 
 // addNodes adds the DaemonSets of the nodes that some pods need. The ledgers already count those of nodes that exist or are coming.
-func (b *nodeBill) addNodes(t *turn, g *group, pods int) {
+func (b *nodeBill) addNodes(cy *cycle, g *group, pods int) {
 	perNode := float64(g.podsPerNewNode())
 	b.filled[g.Pool] += float64(pods) / perNode
 	// The tolerance keeps three thirds of a node from being two.
-	needed := int(math.Ceil(b.filled[g.Pool] - float64(g.Room.Pods)/perNode - 1e-9))
+	needed := int(math.Ceil(b.filled[g.Pool] - float64(g.Capacity.Pods)/perNode - 1e-9))
 	if g.Follow != nil && g.Follow.ZoneSkew > 0 {
-		needed = max(needed, min(pods, t.zonesLackingRoom(g)))
+		needed = max(needed, min(pods, cy.zonesLackingCapacity(g)))
 	}
 	more := max(0, needed-b.nodes[g.Pool])
 	b.nodes[g.Pool] += more
-	for _, cost := range b.costOfNode(t, g.Pool) {
+	for _, cost := range b.costOfNode(cy, g.Pool) {
 		b.units[cost.account] += float64(float64(more) * cost.units)
 	}
 }
 
-// zonesLackingRoom counts the zones in which a pod of a group has no place, and no node is known to come.
-func (t *turn) zonesLackingRoom(g *group) (zones int) {
-	withRoom := t.snapshot.zonesWithRoom(g, nil)
-	for n := range t.cluster.nodes.each(t.cluster.poolNodes(g.Pool)) {
+// zonesLackingCapacity counts the zones in which a pod of a group has no place, and no node is known to come.
+func (cy *cycle) zonesLackingCapacity(g *group) (zones int) {
+	withCapacity := cy.snapshot.zonesWithCapacity(g, nil)
+	for n := range cy.cluster.nodes.each(cy.cluster.poolNodes(g.Pool)) {
 		if n.Coming {
-			withRoom.Add(n.zoneNumber)
+			withCapacity.Add(n.zoneNumber)
 		}
 	}
-	for _, zone := range t.cluster.zonesOf(g.Pool) {
-		if !withRoom.Has(zone) {
+	for _, zone := range cy.cluster.zonesOf(g.Pool) {
+		if !withCapacity.Has(zone) {
 			zones++
 		}
 	}
@@ -155,28 +155,28 @@ func (t *turn) zonesLackingRoom(g *group) (zones int) {
 
 // addSplits adds the pulls that a plan does not foresee. The last pods that a node takes are seldom a whole share, and the rest of
 // that share needs another pull. That is up to one pull for each node.
-func (b *nodeBill) addSplits(t *turn, c *candidate) {
+func (b *nodeBill) addSplits(cy *cycle, c *candidate) {
 	nodes := float64(c.podsWanted()) / float64(c.group.podsPerNewNode())
 	for i := range c.group.Images {
 		image := c.group.Images[i].Image
-		if a := b.payerOnNewNode(t, c, image); a != nil {
-			b.units[a] += float64(nodes * float64(t.snapshot.prices.leastPrice(image, a.account)))
+		if a := b.payerOnNewNode(cy, c, image); a != nil {
+			b.units[a] += float64(nodes * float64(cy.snapshot.prices.leastPrice(image, a.account)))
 		}
 	}
 }
 
 // costOfNode returns what the DaemonSets of a new node cost on average. Each of its possible egress groups is as likely.
-func (b *nodeBill) costOfNode(t *turn, pool core.PoolID) []meanCost {
+func (b *nodeBill) costOfNode(cy *cycle, pool core.PoolID) []meanCost {
 	costs, known := b.perNode[pool]
 	if known {
 		return costs
 	}
-	growth := t.cluster.pools[pool].Growth
+	growth := cy.cluster.pools[pool].Growth
 	for i := range growth.Bundle {
-		payers := t.cluster.accountsOfNewNode(growth, &growth.Bundle[i])
+		payers := cy.cluster.accountsOfNewNode(growth, &growth.Bundle[i])
 		for _, id := range payers {
-			a := t.snapshot.named(id)
-			price := t.snapshot.prices.leastPrice(growth.Bundle[i].Image, a.account)
+			a := cy.snapshot.named(id)
+			price := cy.snapshot.prices.leastPrice(growth.Bundle[i].Image, a.account)
 			costs = append(costs, meanCost{account: a, units: float64(price) / float64(len(payers))})
 		}
 	}

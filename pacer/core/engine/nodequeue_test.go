@@ -89,7 +89,7 @@ func checkOnlyColdNodesAreLeftOut(t *rapid.T, e *Engine, now time.Time) {
 }
 
 // Pricing a node allocates, and so does collecting nodes. The test is not parallel, because it counts the allocations of the process.
-func TestATurnDoesNoWorkForTheNodesThatStayHeld(t *testing.T) {
+func TestACycleDoesNoWorkForTheNodesThatStayHeld(t *testing.T) {
 	allocations := func(nodes int) float64 {
 		m := newMachine(1000, time.Hour, nodes, quota.Settings{})
 		m.holdDeletions(Group{ID: "agent", AtOnce: 1}, nodes)

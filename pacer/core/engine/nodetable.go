@@ -110,7 +110,7 @@ func (t *nodeTable) having(u *use) bitset.Set {
 	return u.nodes.Without(t.asksByGet)
 }
 
-// has reports whether a node lists an image, or is believed to have it.
+// has reports whether a node lists an image, or is assumed to have it.
 func (t *nodeTable) has(n *node, image core.Image) bool {
 	nodes := t.imageNodes[image]
 	return nodes != nil && nodes.Has(n.index)
@@ -127,9 +127,9 @@ func (t *nodeTable) observe(now time.Time, n Node, wholeWorld bool) {
 		known = t.add(n)
 	}
 	if known.BootID != n.BootID || n.DiskPressure {
-		t.forgetBeliefs(known, now, 0)
+		t.forgetAssumedImages(known, now, 0)
 	} else if !n.Truncated && len(n.Images) < len(known.listed) {
-		t.forgetBeliefs(known, now, statusLag)
+		t.forgetAssumedImages(known, now, statusLag)
 	}
 	t.setEgress(known, n.Egress)
 	if _, numbered := t.zoneNumbers[n.Zone]; !numbered {
@@ -173,7 +173,7 @@ func (t *nodeTable) add(n Node) *node {
 		Node:        Node{ID: n.ID, BootID: n.BootID},
 		index:       index,
 		spare:       t.earlySpare[n.ID],
-		believed:    map[core.Image]time.Time{},
+		assumed:     map[core.Image]time.Time{},
 		unexplained: map[core.Image]stamp.Time{},
 	}
 	delete(t.earlySpare, n.ID)
@@ -185,7 +185,7 @@ func (t *nodeTable) add(n Node) *node {
 }
 
 func (t *nodeTable) drop(n *node) {
-	t.forgetBeliefs(n, time.Time{}, 0)
+	t.forgetAssumedImages(n, time.Time{}, 0)
 	t.setListed(n, nil)
 	t.setEgress(n, "")
 	t.alive.Remove(n.index)
@@ -195,11 +195,11 @@ func (t *nodeTable) drop(n *node) {
 	t.freeIndexes = append(t.freeIndexes, n.index)
 }
 
-// forgetBeliefs drops what was believed of a node and is older than age.
-func (t *nodeTable) forgetBeliefs(n *node, now time.Time, age time.Duration) {
-	for image, seenAt := range n.believed {
+// forgetAssumedImages drops what was assumed of a node and is older than age.
+func (t *nodeTable) forgetAssumedImages(n *node, now time.Time, age time.Duration) {
+	for image, seenAt := range n.assumed {
 		if age <= 0 || now.Sub(seenAt) >= age {
-			delete(n.believed, image)
+			delete(n.assumed, image)
 			t.updateImage(n, image)
 		}
 	}
@@ -230,7 +230,7 @@ func (t *nodeTable) noteUnexplained(now time.Time, n *node, before []core.Image)
 			continue
 		}
 		pulled := slices.ContainsFunc(n.pulls, func(p *pull) bool { return p.key.image == image })
-		if _, believed := n.believed[image]; believed || pulled {
+		if _, assumed := n.assumed[image]; assumed || pulled {
 			continue
 		}
 		n.unexplained[image] = stamp.Of(now)
@@ -256,12 +256,12 @@ func (t *nodeTable) forgetUnexplained(now time.Time) {
 	}
 }
 
-// believe notes that a node has an image, whether it lists it or not.
-func (t *nodeTable) believe(now time.Time, n *node, image core.Image) {
+// assumeImage notes that a node has an image, whether it lists it or not.
+func (t *nodeTable) assumeImage(now time.Time, n *node, image core.Image) {
 	t.seenAt = stamp.Of(now)
 	n.explained(image)
-	_, known := n.believed[image]
-	n.believed[image] = now
+	_, known := n.assumed[image]
+	n.assumed[image] = now
 	if !known {
 		t.updateImage(n, image)
 	}
@@ -270,7 +270,7 @@ func (t *nodeTable) believe(now time.Time, n *node, image core.Image) {
 // updateImage brings the nodes of an image up to date with one node.
 func (t *nodeTable) updateImage(n *node, image core.Image) {
 	set := t.imageNodes[image]
-	if _, believed := n.believed[image]; believed || n.lists(image) {
+	if _, assumed := n.assumed[image]; assumed || n.lists(image) {
 		if set == nil {
 			set = &bitset.Set{}
 			t.imageNodes[image] = set

@@ -29,8 +29,8 @@ type account struct {
 	booked unboundUnits // what the ledger holds for pods without a node
 	// awaited says that pods waited for the account in the last decision.
 	awaited bool
-	// lastDrip is when a pod was last released although there was no quota for it, nextDrip when the next may be.
-	lastDrip, nextDrip time.Time
+	// lastForcedAt is when a pod was last released although there was no quota for it, nextForcedAt when the next may be.
+	lastForcedAt, nextForcedAt time.Time
 
 	// headDueUntil is until when a replacement may send a HEAD for an image that was pulled first; see keepsLastUnit.
 	headDueUntil time.Time
@@ -73,9 +73,9 @@ type trial struct {
 	startedAt time.Time
 }
 
-// node is a Node, and what we believe of its image cache.
+// node is a Node, and what is known of its image cache.
 type node struct {
-	// Each turn reads these of all nodes, so they lie together in memory.
+	// Each cycle reads these of all nodes, so they lie together in memory.
 	index      int
 	zoneNumber int
 	announced  []announcedPull // the oldest first
@@ -83,8 +83,8 @@ type node struct {
 	spare      Spare           // the capacity that the node has for more pods
 
 	Node
-	listed   []core.Image             // what the node says it has, sorted
-	believed map[core.Image]time.Time // what was seen to start or arrive there since it booted, and when last
+	listed  []core.Image             // what the node says it has, sorted
+	assumed map[core.Image]time.Time // what was seen to start or arrive there since it booted, and when last
 	// unexplained are images that came into the list without a pull that we saw. A pod may have pulled them that we
 	// have not seen there yet.
 	unexplained map[core.Image]stamp.Time
@@ -92,7 +92,7 @@ type node struct {
 	pulls     []*pull
 	firstPull [1]*pull // memory for pulls: most nodes have one at a time
 
-	openedAt time.Time // when it first had room; zero: it has had none
+	openedAt time.Time // when it first had capacity; zero: it has had none
 	// notPreemptedAt is when a pod that was to preempt others there last went elsewhere, or waited in vain.
 	notPreemptedAt time.Time
 	breaker        *feedback.Breaker // set while the node is to blame for failures
@@ -160,14 +160,14 @@ type lastFailure struct {
 	throttled bool // the registry throttles, or may do so in disguise
 }
 
-// group is a Group with its pods. It counts them as they come and go, so that a turn looks at groups and not at pods.
+// group is a Group with its pods. It counts them as they come and go, so that a cycle looks at groups and not at pods.
 type group struct {
 	Group
 	held, unbound, bound, pulled podSet
 
 	// Among the held pods: those with another owner's gate too, and those that a person released or put first.
-	foreignGated, goNow, goFirst int
-	prepared                     int // the held pods for which a node has pulled first
+	foreignGated, releaseNow, expedited int
+	prepared                            int // the held pods for which a node has pulled first
 	// Among the unbound pods: those that we released, those that we never held, and those without a node to go to.
 	released, ungated int
 	unschedulable     []*pod
@@ -203,8 +203,8 @@ type group struct {
 // of any size. The order means nothing.
 type podSet struct{ pods []*pod }
 
-// nodeQueue is the held pods of a pinned group, in the orders in which turns ask for them. Events keep it sorted, because the
-// rollout of a DaemonSet takes several turns for each node, and all its other nodes are held in each of them.
+// nodeQueue is the held pods of a pinned group, in the orders in which cycles ask for them. Events keep it sorted, because the
+// rollout of a DaemonSet takes several cycles for each node, and all its other nodes are held in each of them.
 type nodeQueue struct {
 	// byAge and byZone have the pods that may be released, the oldest first. They leave out nodes that are not there: nobody can
 	// say what those would pull.
@@ -277,8 +277,8 @@ type pod struct {
 
 	booked      bool // a release was decided, and is being written
 	released    bool // it was released
-	goNow       bool // a person released it at once
-	goFirst     bool // a person put it first in line
+	releaseNow  bool // a person released it at once
+	expedited   bool // a person put it first in line
 	placed      bool // Pace chose its node
 	protected   bool // it must not be evicted
 	ran         bool // it has begun to work
@@ -388,7 +388,7 @@ const (
 	withoutNodes groupFilter = iota // some of their pods are held, or have no node yet
 	pulling                         // some have a node, and lack an image
 	failing                         // some have failed to pull
-	mayGrow                         // they know the room in a pool that an autoscaler serves
+	mayGrow                         // they know the capacity in a pool that an autoscaler serves
 	expecting                       // they have pods to come, or images to roll back to
 	groupFilters
 )

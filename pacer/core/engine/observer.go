@@ -189,7 +189,7 @@ func (o *observer) dropPod(now time.Time, id core.PodID) {
 		return
 	}
 	o.moves.noteLeaving(now, p)
-	o.pulls.bookUnseen(now, p)
+	o.pulls.bookVanishedPod(now, p)
 	p.group.Get().remove(p)
 	o.breakers.forgetFailures(p, "")
 	o.pulls.leave(now, p, (*node).abandoned)
@@ -261,7 +261,7 @@ func (o *observer) trackPulls(now time.Time, g *group, p *pod) {
 			o.pulls.endFor(now, key, u, p)
 			o.cluster.nodes.endAnnounced(now, n, p, u.image)
 			o.breakers.forgetFailures(p, u.image)
-			o.cluster.nodes.believe(now, n, u.image)
+			o.cluster.nodes.assumeImage(now, n, u.image)
 			o.cluster.noteRun(now, g, u, n)
 		case needsPull(p, key, u):
 			o.pulls.join(now, key, p)
@@ -339,8 +339,8 @@ func (o *observer) override(order Override) {
 		if held {
 			g.count(p, -1)
 		}
-		p.goNow = p.goNow || order.Now
-		p.goFirst = true
+		p.releaseNow = p.releaseNow || order.Now
+		p.expedited = true
 		if held {
 			g.count(p, 1)
 		}

@@ -7,27 +7,27 @@ import (
 	"github.com/pullpace/pace/pacer/core/quota"
 )
 
-// Changes that come together are taken in together. A turn is taken at least every TurnIdle, so that signs of life stay
+// Changes that come together are taken in together. A cycle is taken at least every CycleIdle, so that signs of life stay
 // fresh.
 const (
-	TurnDebounce = 50 * time.Millisecond
-	TurnIdle     = 5 * time.Second
+	CycleDebounce = 50 * time.Millisecond
+	CycleIdle     = 5 * time.Second
 )
 
-// A turn looks at every group that waits, which takes the controller tens of µs each. Every retry of a pod in back-off asks for
-// a turn too. A pause that grows with their number keeps a backlog of hours from occupying it.
+// A cycle looks at every group that waits, which takes the controller tens of µs each. Every retry of a pod in back-off asks for
+// a cycle too. A pause that grows with their number keeps a backlog of hours from occupying it.
 const (
 	debouncePerHold       = 250 * time.Microsecond
 	debouncePerFailingPod = 100 * time.Microsecond
 	longestDebounce       = 500 * time.Millisecond
 )
 
-// Debounce returns how long the next turn collects changes.
+// Debounce returns how long the next cycle collects changes.
 //
-// Example: while up to 200 groups wait it is 50 ms. While 1,000 wait it is 250 ms, and turns take a twentieth of the time.
+// Example: while up to 200 groups wait it is 50 ms. While 1,000 wait it is 250 ms, and cycles take a twentieth of the time.
 func (d *Decision) Debounce() time.Duration {
 	pause := time.Duration(len(d.Holds))*debouncePerHold + time.Duration(d.FailingPods)*debouncePerFailingPod
-	return min(max(pause, TurnDebounce), longestDebounce)
+	return min(max(pause, CycleDebounce), longestDebounce)
 }
 
 // SparedAfter is how long after its last pod went a rollout may go on at its user's pace; see [Release.Rest]. When
@@ -41,30 +41,30 @@ const (
 	ShapesPerSecond = 5
 )
 
-// A turn writes a bounded number of objects. While it writes, nothing new is taken in or decided, and admission stops
-// holding pods if no turn completes. The next turn decides anew on the rest.
+// A cycle writes a bounded number of objects. While it writes, nothing new is taken in or decided, and admission stops
+// holding pods if no cycle completes. The next cycle decides anew on the rest.
 const (
 	MostWrites    = 400
 	initialWrites = 100
 	minWrites     = 16
-	// WritesWithin is how long the writes of a turn may take, unless its other work is slow; see [Writes.Within]. If they take
-	// longer, the next turn writes less.
+	// WritesWithin is how long the writes of a cycle may take, unless its other work is slow; see [Writes.Within]. If they take
+	// longer, the next cycle writes less.
 	WritesWithin = 500 * time.Millisecond
-	// longestWrites keeps a turn well below TurnIdle.
+	// longestWrites keeps a cycle well below CycleIdle.
 	longestWrites = 2 * time.Second
-	// writesPerOtherWork is how many times as long as the other work of a turn its writes may take.
+	// writesPerOtherWork is how many times as long as the other work of a cycle its writes may take.
 	writesPerOtherWork = 16
 )
 
-// Writes bounds what one turn writes. The zero value starts with 100, as long as nothing is known of the API server.
+// Writes bounds what one cycle writes. The zero value starts with 100, as long as nothing is known of the API server.
 type Writes struct {
 	Most int
 
-	wrote     time.Duration // in this turn
+	wrote     time.Duration // in this cycle
 	otherWork time.Duration // in the last one
 }
 
-// Within returns how long the writes of this turn may take. Each turn also decides and writes the books, and releases nothing meanwhile.
+// Within returns how long the writes of this cycle may take. Each cycle also decides and writes the books, and releases nothing meanwhile.
 //
 // Example: that takes 20 ms in a small cluster, and the writes get 0.5 s. If it takes 100 ms, 0.5 s would lose a sixth of the time, so
 // they get 1.6 s.
@@ -72,21 +72,21 @@ func (w *Writes) Within() time.Duration {
 	return min(max(WritesWithin, writesPerOtherWork*w.otherWork), longestWrites)
 }
 
-// TurnTook notes how long a whole turn took, with its writes.
-func (w *Writes) TurnTook(d time.Duration) {
+// CycleTook notes how long a whole cycle took, with its writes.
+func (w *Writes) CycleTook(d time.Duration) {
 	w.otherWork = d - w.wrote
 	w.wrote = 0
 }
 
-// Bound returns how many of n writes the turn may do.
+// Bound returns how many of n writes the cycle may do.
 func (w *Writes) Bound(n int) int {
 	w.Most = cmp.Or(w.Most, initialWrites)
 	return min(n, w.Most)
 }
 
-// Took notes how long n writes took, and sets the bound for the next turn.
+// Took notes how long n writes took, and sets the bound for the next cycle.
 //
-// Example: 100 writes took 1 s, and 0.5 s are allowed: the next turn writes 50. Only when 50 take less than 0.25 s, the
+// Example: 100 writes took 1 s, and 0.5 s are allowed: the next cycle writes 50. Only when 50 take less than 0.25 s, the
 // bound doubles.
 func (w *Writes) Took(n int, d time.Duration) {
 	w.wrote = d
@@ -99,10 +99,10 @@ func (w *Writes) Took(n int, d time.Duration) {
 	}
 }
 
-// NextTurn returns when to take the next turn if nothing changes before; zero: only the usual pace applies. asked
+// NextCycle returns when to run the next cycle if nothing changes before; zero: only the usual pace applies. asked
 // reports whether the probe of an account is under way or has to wait: its time then does not count. released says
-// that this turn released something.
-func (d *Decision) NextTurn(now time.Time, released bool, asked func(Probe) bool) time.Time {
+// that this cycle released something.
+func (d *Decision) NextCycle(now time.Time, released bool, asked func(Probe) bool) time.Time {
 	wake := d.Wake
 	for _, p := range d.Probes {
 		if !asked(p) {

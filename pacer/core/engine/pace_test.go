@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-func TestATurnWritesLessOfASlowServer(t *testing.T) {
+func TestACycleWritesLessOfASlowServer(t *testing.T) {
 	t.Parallel()
 	var w Writes
 	steps := []struct {
@@ -26,7 +26,7 @@ func TestATurnWritesLessOfASlowServer(t *testing.T) {
 	}
 }
 
-func TestWritesGetMoreTimeIfTheRestOfATurnIsSlow(t *testing.T) {
+func TestWritesGetMoreTimeIfTheRestOfACycleIsSlow(t *testing.T) {
 	t.Parallel()
 	const wrote = 400 * time.Millisecond
 	for otherWork, want := range map[time.Duration]time.Duration{
@@ -36,7 +36,7 @@ func TestWritesGetMoreTimeIfTheRestOfATurnIsSlow(t *testing.T) {
 	} {
 		var w Writes
 		w.Took(initialWrites, wrote)
-		w.TurnTook(wrote + otherWork)
+		w.CycleTook(wrote + otherWork)
 		if got := w.Within(); got != want {
 			t.Errorf("after %v of other work, writes may take %v, want %v", otherWork, got, want)
 		}
@@ -46,11 +46,11 @@ func TestWritesGetMoreTimeIfTheRestOfATurnIsSlow(t *testing.T) {
 	}
 }
 
-func TestTurnsAreRarerWhileManyGroupsWait(t *testing.T) {
+func TestCyclesAreRarerWhileManyGroupsWait(t *testing.T) {
 	t.Parallel()
 	for groups, want := range map[int]time.Duration{0: 50 * time.Millisecond, 200: 50 * time.Millisecond, 1000: 250 * time.Millisecond, 100_000: 500 * time.Millisecond} {
 		d := Decision{Holds: make([]Hold, groups), Wake: epoch}
-		if got := d.NextTurn(epoch, false, nil).Sub(epoch); got != want {
+		if got := d.NextCycle(epoch, false, nil).Sub(epoch); got != want {
 			t.Errorf("%d groups wait, and the next turn comes after %s, want %s", groups, got, want)
 		}
 	}

@@ -116,7 +116,7 @@ func TestANewLeaderSendsNoRepairToPullWithUnitsThatWereSpent(t *testing.T) {
 	written := m.engine.Export()
 	world := World{Events: slices.Clone(m.world.Events)}
 	for _, record := range m.trace {
-		if ev := record.Event; ev != nil && ev.Reading == nil && (ev.Pod == nil || ev.Pod.Phase == PodPulled) {
+		if ev := record.Event; ev != nil && ev.ProbeResult == nil && (ev.Pod == nil || ev.Pod.Phase == PodPulled) {
 			world.Events = append(world.Events, *ev)
 		}
 	}

@@ -91,7 +91,7 @@ func TestNobodyWaitsForAFirstPullInVain(t *testing.T) {
 	}
 }
 
-// A declared limit is never read, so no reading shows that a mirror answers. If a mirror is declared too, it keeps
+// A declared limit is never read, so no probe result shows that a mirror answers. If a mirror is declared too, it keeps
 // what the first node pulled, and serves all others at once.
 func TestADeclaredLimitBehindAMirrorIsForFirstPulls(t *testing.T) {
 	t.Parallel()
@@ -154,7 +154,7 @@ func TestAnImageSpreadsInWaves(t *testing.T) {
 		for _, id := range wave {
 			m.finish(id)
 		}
-		m.advance(10 * time.Second) // then a reading contains them
+		m.advance(10 * time.Second) // then a probe result contains them
 		m.probe()
 	}
 }

@@ -43,14 +43,14 @@ func (p *pendingPods) count(c *cluster, now time.Time) {
 			p.groups = append(p.groups, groupPods{g, released + ungated})
 		}
 		if c.addsNodes(g) {
-			lackRoom := released + ungated - g.inboundPods() - (g.Room.Pods - g.Room.Coming)
-			nodes += float64(max(lackRoom, 0)) / float64(g.podsPerNewNode())
+			lackCapacity := released + ungated - g.inboundPods() - (g.Capacity.Pods - g.Capacity.Coming)
+			nodes += float64(max(lackCapacity, 0)) / float64(g.podsPerNewNode())
 		}
 	}
 	p.bringNodes = nodes > 1
 }
 
-// add counts pods that a turn has released.
+// add counts pods that a cycle has released.
 func (p *pendingPods) add(g *group, pods int) {
 	if !p.growing {
 		return
@@ -62,21 +62,21 @@ func (p *pendingPods) add(g *group, pods int) {
 	p.groups[i].pods += pods
 }
 
-// roomFor returns how many pods of a group find capacity after those of all other groups.
-func (p *pendingPods) roomFor(g *group) int {
-	return max(0, g.Room.Pods-p.placesTaken(g, p.groups, g))
+// capacityFor returns how many pods of a group find capacity after those of all other groups.
+func (p *pendingPods) capacityFor(g *group) int {
+	return max(0, g.Capacity.Pods-p.placesTaken(g, p.groups, g))
 }
 
-// takingRoom lists the pods that will take capacity in pools that grow. Pods take none if they wait for a node that nobody
+// takingCapacity lists the pods that will take capacity in pools that grow. Pods take none if they wait for a node that nobody
 // has asked for yet.
-func (p *pendingPods) takingRoom() (taking []groupPods) {
+func (p *pendingPods) takingCapacity() (taking []groupPods) {
 	var waiting []groupPods
 	for _, entry := range p.groups {
 		g := entry.group
 		if !p.cluster.addsNodes(g) {
 			continue
 		}
-		missing := max(0, len(g.unschedulable)-max(0, g.Room.Coming-p.placesTaken(g, waiting, nil)))
+		missing := max(0, len(g.unschedulable)-max(0, g.Capacity.Coming-p.placesTaken(g, waiting, nil)))
 		taking = append(taking, groupPods{g, entry.pods - missing})
 		waiting = append(waiting, groupPods{g, len(g.unschedulable)})
 	}
@@ -140,7 +140,7 @@ func (p *pendingPods) placesSharedWith(g *group, pool core.PoolID) int {
 	key := sharedPlaces{kind: podKind{g.Pool, g.Size}, with: pool}
 	places, known := p.shared[key]
 	if !known {
-		for n := range p.cluster.nodes.eachOf(p.cluster.nodesWithRoom(g.Pool, g.Size).all, p.cluster.poolNodes(pool), nil) {
+		for n := range p.cluster.nodes.eachOf(p.cluster.nodesWithCapacity(g.Pool, g.Size).all, p.cluster.poolNodes(pool), nil) {
 			places += n.spare.Takes(g.Size)
 		}
 		p.shared[key] = places

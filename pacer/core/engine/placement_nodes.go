@@ -22,8 +22,8 @@ func (p *placer) grantNode(c *candidate) (core.Units, bool) {
 	for i := range nodes {
 		reason := c.reason
 		account := c.blockedOn
-		p.turn.chooseNodes(c, nodes[i:i+1])
-		if units, ok := p.constraints.release(p.turn, c, 1); ok {
+		p.cycle.chooseNodes(c, nodes[i:i+1])
+		if units, ok := p.constraints.release(p.cycle, c, 1); ok {
 			return units, true
 		}
 		if i > 0 { // people see what the first one waits for
@@ -37,7 +37,7 @@ func (p *placer) grantNode(c *candidate) (core.Units, bool) {
 // mayPrePull reports whether images may go to nodes before pods need them. Each workload first gets one such node,
 // since a release needs that.
 func (p *placer) mayPrePull(c *candidate) bool {
-	if p.turn.firstNodesOnly && p.onSomeNode(c) {
+	if p.cycle.firstNodesOnly && p.onSomeNode(c) {
 		return false
 	}
 	return p.leavesEnough(c)
@@ -45,7 +45,7 @@ func (p *placer) mayPrePull(c *candidate) bool {
 
 // onSomeNode reports whether a node has the images of a candidate or gets them.
 func (p *placer) onSomeNode(c *candidate) bool {
-	cluster := p.turn.cluster
+	cluster := p.cycle.cluster
 	return c.granted > 0 || !cluster.nodesHavingImages(nil, c.group, cluster.uses(c.group), true).IsEmpty()
 }
 
@@ -53,7 +53,7 @@ func (p *placer) onSomeNode(c *candidate) bool {
 // be created.
 func (p *placer) leavesEnough(c *candidate) bool {
 	for _, a := range c.accounts {
-		if !a.unlimited && p.turn.snapshot.free(a, c.group.Class) <= p.unitsToCome(a) {
+		if !a.unlimited && p.cycle.snapshot.free(a, c.group.Class) <= p.unitsToCome(a) {
 			c.hold(core.WaitingForBudget, a.account.ID)
 			return false
 		}
@@ -61,15 +61,15 @@ func (p *placer) leavesEnough(c *candidate) bool {
 	return true
 }
 
-// unitsToCome returns what these pods may need of an account. It is counted once a turn, when all others had their
+// unitsToCome returns what these pods may need of an account. It is counted once a cycle, when all others had their
 // units.
 func (p *placer) unitsToCome(a *accountState) core.Units {
 	if a.toComeKnown {
 		return a.unitsToCome
 	}
 	a.toComeKnown = true
-	t := p.turn
-	for _, c := range t.candidates {
+	cy := p.cycle
+	for _, c := range cy.candidates {
 		if c.group.More <= 0 || c.group.Pinned {
 			continue
 		}
@@ -80,11 +80,11 @@ func (p *placer) unitsToCome(a *accountState) core.Units {
 		}
 	}
 	var charges []charge
-	for _, g := range t.cluster.groupsThatAre(expecting) {
+	for _, g := range cy.cluster.groupsThatAre(expecting) {
 		if g.More <= 0 || g.Pinned || len(g.held.pods) > 0 {
 			continue
 		}
-		charges = t.snapshot.prices.appendCharges(charges[:0], g, &t.unbound.pending)
+		charges = cy.snapshot.prices.appendCharges(charges[:0], g, &cy.unbound.pending)
 		for _, charge := range charges {
 			if charge.account == a.account && charge.ask.Pulls() {
 				a.unitsToCome += charge.ask.UpTo(g.More)
@@ -96,38 +96,38 @@ func (p *placer) unitsToCome(a *accountState) core.Units {
 
 // releaseWarmNodes releases the held nodes that need no pull.
 func (p *placer) releaseWarmNodes(c *candidate) {
-	t := p.turn
-	mayBeWarm := t.cluster.withoutColdNodes(c.heldNodes.queue.nodes, c.group)
+	cy := p.cycle
+	mayBeWarm := cy.cluster.withoutColdNodes(c.heldNodes.queue.nodes, c.group)
 	if mayBeWarm.IsEmpty() {
 		return
 	}
 	warm := c.heldNodes.matching(func(held *pod) bool { return mayBeWarm.Has(held.node.Get().index) && len(p.pullsOf(c, held)) == 0 })
-	if t.releasable(c) >= len(warm) {
-		t.releaseThese(c, warm, c.freeReason())
+	if cy.releasable(c) >= len(warm) {
+		cy.releaseThese(c, warm, c.freeReason())
 	}
 }
 
 // pullsOf lists the pulls that a held node will begin.
 func (p *placer) pullsOf(c *candidate, held *pod) []Pull {
-	return p.turn.snapshot.prices.newPulls(c.group, held.node.Get())
+	return p.cycle.snapshot.prices.newPulls(c.group, held.node.Get())
 }
 
 // releaseHopelessNodes releases a held node whose units will not come before its hold ends: waiting would only cost
 // time. Such nodes start one at each refill from the beginning, and not all at once when their holds end.
 func (p *placer) releaseHopelessNodes(c *candidate) {
-	t := p.turn
+	cy := p.cycle
 	if !c.group.Pinned || c.group.PullsFirst || c.group.Paused {
 		return
 	}
-	if t.releasable(c) <= 0 || t.outOfReach(c) {
+	if cy.releasable(c) <= 0 || cy.outOfReach(c) {
 		return
 	}
 	if needed := p.neededAtOnce(c); len(needed) > 0 {
-		t.releaseThese(c, needed, core.Hopeless)
+		cy.releaseThese(c, needed, core.Hopeless)
 		return
 	}
 	if mirrored := p.neededBehindMirror(c); len(mirrored) > 0 {
-		t.releaseThese(c, mirrored, core.Budget)
+		cy.releaseThese(c, mirrored, core.Budget)
 		return
 	}
 	need := map[core.AccountID]core.Units{}
@@ -138,14 +138,14 @@ func (p *placer) releaseHopelessNodes(c *candidate) {
 		pulls := p.pullsOf(c, held)
 		for _, pull := range pulls {
 			need[pull.Account] += pull.Units
-			a := t.snapshot.named(pull.Account)
-			short := need[pull.Account] - max(0, t.snapshot.free(a, c.group.Class))
+			a := cy.snapshot.named(pull.Account)
+			short := need[pull.Account] - max(0, cy.snapshot.free(a, c.group.Class))
 			if short <= 0 || !a.usable || a.account.Paused {
 				continue
 			}
-			if paidAt := a.ledger.Expected(t.now, short).From; stamp.Of(paidAt) > held.holdUntil {
-				if t.drip(pulls) {
-					t.releaseThese(c, []*pod{held}, core.Hopeless)
+			if paidAt := a.ledger.Expected(cy.now, short).From; stamp.Of(paidAt) > held.holdUntil {
+				if cy.forceRelease(pulls) {
+					cy.releaseThese(c, []*pod{held}, core.Hopeless)
 				}
 				return
 			}
@@ -156,17 +156,17 @@ func (p *placer) releaseHopelessNodes(c *candidate) {
 // neededBehindMirror returns the held nodes that pods wait for, and whose images a mirror has. While a cache fills, pulls are booked at
 // their full price, so the reservations of those pods would keep their own nodes tainted.
 func (p *placer) neededBehindMirror(c *candidate) []*pod {
-	t := p.turn
+	cy := p.cycle
 	mayBeThrottled := func(charge charge) bool {
-		a := t.snapshot.of(charge.account)
-		served := a.ledger.Shares() && t.snapshot.prices.othersServe(charge.ask.Image, a.account)
+		a := cy.snapshot.of(charge.account)
+		served := a.ledger.Shares() && cy.snapshot.prices.othersServe(charge.ask.Image, a.account)
 		return a.account.Paused || !a.supply.Serves() || (!a.unlimited && !served)
 	}
 	if c.reason != core.WaitingForBudget || slices.ContainsFunc(c.charges, mayBeThrottled) {
 		return nil
 	}
-	needed := c.heldNodes.matching(t.onNeededNode)
-	return needed[:min(len(needed), max(t.mayGo(c), 0))]
+	needed := c.heldNodes.matching(cy.onNeededNode)
+	return needed[:min(len(needed), max(cy.mayStart(c), 0))]
 }
 
 // neededAtOnce returns the held nodes that pods wait for, and that lack an image which nobody pulls yet and the registry
@@ -176,20 +176,20 @@ func (p *placer) neededAtOnce(c *candidate) []*pod {
 		return nil
 	}
 	return c.heldNodes.matching(func(held *pod) bool {
-		return p.turn.onNeededNode(held) && slices.ContainsFunc(p.pullsOf(c, held), func(pull Pull) bool { return p.pullsInVain(c, pull) })
+		return p.cycle.onNeededNode(held) && slices.ContainsFunc(p.pullsOf(c, held), func(pull Pull) bool { return p.pullsInVain(c, pull) })
 	})
 }
 
 // pullsInVain reports whether no node pulls an image yet that others would serve, and the account cannot soon pay for it.
 func (p *placer) pullsInVain(c *candidate, pull Pull) bool {
-	t := p.turn
-	a := t.snapshot.named(pull.Account)
+	cy := p.cycle
+	a := cy.snapshot.named(pull.Account)
 	if !a.ledger.Shares() || a.account.Paused || a.unlimited {
 		return false
 	}
-	short := pull.Units - t.snapshot.free(a, c.group.Class)
-	if short <= 0 || t.firstPullsOf(pull.Image).nodes > 0 {
+	short := pull.Units - cy.snapshot.free(a, c.group.Class)
+	if short <= 0 || cy.firstPullsOf(pull.Image).nodes > 0 {
 		return false
 	}
-	return a.ledger.Refused(t.now) || (a.usable && !t.snapshot.comeWithin(a, short, soonEnough))
+	return a.ledger.Refused(cy.now) || (a.usable && !cy.snapshot.comeWithin(a, short, soonEnough))
 }

@@ -11,8 +11,8 @@ import (
 // repair releases all pods of a candidate, which replace lost ones. During a shortage they go where their image is. If no
 // such node has capacity, a few nodes pull for all: 8 pods then need 2 pulls instead of 8.
 func (p *placer) repair(c *candidate) {
-	t := p.turn
-	for c.targets != nil && t.releasable(c) > 0 {
+	cy := p.cycle
+	for c.targets != nil && cy.releasable(c) > 0 {
 		plan := &c.targets.plan
 		warm := c.targets.chooseWarm(plan.KeepsZonesEven)
 		next := warm
@@ -25,14 +25,14 @@ func (p *placer) repair(c *candidate) {
 		if warm != nil && next != warm && p.awaitsProbe(c) {
 			return
 		}
-		t.aimAt(c, next)
+		cy.aimAt(c, next)
 		if next == warm && !next.JoinCosts {
 			c.nextPulls = nil // the first pod there has paid
 		}
-		t.release(c, 1, core.Repair)
+		cy.release(c, 1, core.Repair)
 		c.next = nil
 	}
-	t.release(c, t.releasable(c), core.Repair)
+	cy.release(c, cy.releasable(c), core.Repair)
 }
 
 // repairPulls reports whether the next repair should go to a cold node rather than to the best warm one. It does if the wait is
@@ -43,18 +43,18 @@ func (p *placer) repairPulls(c *candidate, warm *placement.Node) bool {
 		return false
 	}
 	refuses := func(a *accountState) bool {
-		return !a.supply.Serves() || a.ledger.Exhausted(p.turn.now) || p.turn.repairsBlindly(c, a)
+		return !a.supply.Serves() || a.ledger.Exhausted(p.cycle.now) || p.cycle.repairsBlindly(c, a)
 	}
 	if plan.NodesUsed < placement.FewestNodes && !slices.ContainsFunc(c.accounts, refuses) {
 		return true
 	}
-	return p.turn.gain(c) <= c.packing.Price(max(warm.Pods+1, plan.Share))
+	return p.cycle.gain(c) <= c.packing.Price(max(warm.Pods+1, plan.Share))
 }
 
 // awaitsProbe holds repairs for the probes that are about to be sent.
 func (p *placer) awaitsProbe(c *candidate) bool {
 	for _, a := range c.accounts {
-		if p.turn.waitsForProbe(c, a) {
+		if p.cycle.waitsForProbe(c, a) {
 			c.hold(core.WaitingForReading, a.account.ID)
 			c.awaitsReading = true
 		}
@@ -65,27 +65,27 @@ func (p *placer) awaitsProbe(c *candidate) bool {
 // placeSuccessors releases the successors of moved pods to nodes that have their images. They need no pull there, so no
 // constraint holds them. While an image is lost, all other held pods follow it too, because they would fail on any other node.
 func (p *placer) placeSuccessors(c *candidate) {
-	t := p.turn
+	cy := p.cycle
 	g := c.group
-	kept := p.moves.successorNodes(t.now, g)
-	kept = kept[min(t.rescued[g.revision], len(kept)):]
-	kept = kept[:min(len(kept), t.releasable(c))]
+	kept := p.moves.successorNodes(cy.now, g)
+	kept = kept[min(cy.rescued[g.revision], len(kept)):]
+	kept = kept[:min(len(kept), cy.releasable(c))]
 	successors := len(kept)
-	lostFor := t.cluster.waitForLostImage(t.now, g)
-	if lostFor > 0 && !g.Pinned && t.snapshot.hasCachedPlace(g) {
-		kept = append(kept, make([]core.NodeID, max(0, t.mayGo(c)-successors))...)
+	lostFor := cy.cluster.waitForLostImage(cy.now, g)
+	if lostFor > 0 && !g.Pinned && cy.snapshot.hasCachedPlace(g) {
+		kept = append(kept, make([]core.NodeID, max(0, cy.mayStart(c)-successors))...)
 	}
 	paused := g.Paused && g.Lane != LaneRepair
 	isStep := g.Whole && g.Lane != LaneRepair // its pods do not exist yet
-	if len(kept) == 0 || paused || isStep || !t.cluster.canPlace(g) {
+	if len(kept) == 0 || paused || isStep || !cy.cluster.canPlace(g) {
 		return
 	}
 	if c.targets == nil {
-		t.findTargets(c, len(kept))
+		cy.findTargets(c, len(kept))
 		defer func() { c.targets = nil }() // the scheduler chooses for the other pods of the group
 	}
-	if t.rescued == nil {
-		t.rescued = map[*revision]int{}
+	if cy.rescued == nil {
+		cy.rescued = map[*revision]int{}
 	}
 	c.unpacked = false // a successor gets a node with its images, whatever the plan says
 	for i, id := range kept {
@@ -102,7 +102,7 @@ func (p *placer) placeSuccessors(c *candidate) {
 			return
 		}
 		if i < successors {
-			t.rescued[g.revision]++
+			cy.rescued[g.revision]++
 		}
 	}
 }

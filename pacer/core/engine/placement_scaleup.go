@@ -10,17 +10,17 @@ import (
 	"github.com/pullpace/pace/pacer/core/engine/internal/supply"
 )
 
-// podQueue is the pods of a candidate that wait for room.
+// podQueue is the pods of a candidate that wait for capacity.
 type podQueue struct {
 	candidate *candidate
 	created   []stamp.Time // sorted
-	// continues says that earlier turns have begun to fill nodes with these pods. They go first, to find their places again.
+	// continues says that earlier cycles have begun to fill nodes with these pods. They go first, to find their places again.
 	continues bool
 }
 
-// nextInLine returns the queue that gets the next room. As in the scheduler's queue, that is the oldest pod of the highest priority.
+// nextInLine returns the queue that gets the next capacity. As in the scheduler's queue, that is the oldest pod of the highest priority.
 // Pods with a zone constraint go before others, because the autoscaler has chosen the zones of the nodes for them. If others took
-// that room, they would wait for another node to boot.
+// that capacity, they would wait for another node to boot.
 func nextInLine(queues []*podQueue) *podQueue {
 	if i := slices.IndexFunc(queues, func(q *podQueue) bool { return q.continues }); i >= 0 {
 		return queues[i]
@@ -53,19 +53,19 @@ func (q *podQueue) podsForLastNode(allPods int) int {
 	return len(q.created)
 }
 
-// fillNewNodes serves the candidates that lack room and not quota. The pod that is next takes its share of siblings along.
+// fillNewNodes serves the candidates that lack capacity and not quota. The pod that is next takes its share of siblings along.
 func (p *placer) fillNewNodes(line []*candidate, grant func(*candidate) (core.Units, bool)) {
-	t := p.turn
+	cy := p.cycle
 	var queues []*podQueue
 	for _, c := range line {
-		hasRoom := c.targets != nil && (c.targets.withRoom.nodes > 0 || len(c.targets.victims) > 0)
-		if c.awaitsNodes() && hasRoom && t.mayGo(c) > 0 && t.gain(c) <= supply.LongestForecast {
+		hasCapacity := c.targets != nil && (c.targets.withCapacity.nodes > 0 || len(c.targets.victims) > 0)
+		if c.awaitsNodes() && hasCapacity && cy.mayStart(c) > 0 && cy.gain(c) <= supply.LongestForecast {
 			q := &podQueue{candidate: c, continues: c.group.keepsPlaces}
 			for _, held := range c.group.held.pods {
 				q.created = append(q.created, held.created)
 			}
 			slices.Sort(q.created)
-			q.created = q.created[c.granted:][:t.mayGo(c)]
+			q.created = q.created[c.granted:][:cy.mayStart(c)]
 			queues = append(queues, q)
 		}
 	}
@@ -91,20 +91,20 @@ func (p *placer) claimKeptPlaces(c *candidate) {
 	if !c.group.keepsPlaces || !c.awaitsNodes() || c.targets == nil || c.targets.plan.ZoneSkew > 0 || c.group.Paused {
 		return
 	}
-	if p.constraints.allow(Request{turn: p.turn, candidate: c}).Pods > 0 {
-		p.claimShares(c, p.turn.takesPodNow)
+	if p.constraints.allow(Request{cycle: p.cycle, candidate: c}).Pods > 0 {
+		p.claimShares(c, p.cycle.takesPodNow)
 	}
 }
 
-// joinSiblings puts a pod where the scheduler would: on the only nodes with room. If the kubelet there takes no more pods yet, the
+// joinSiblings puts a pod where the scheduler would: on the only nodes with capacity. If the kubelet there takes no more pods yet, the
 // place is kept, or other workloads would each pull for a part of it.
 func (p *placer) joinSiblings(c *candidate) {
-	t := p.turn
+	cy := p.cycle
 	switch n := c.targets.chooseWarm(c.leavesMostElsewhere, c.targets.plan.KeepsZonesEven); {
 	case n == nil:
-	case n.OpensAt(t.snapshot.prices.now) > t.snapshot.prices.now:
-		t.wakeAt(n.OpensAt(t.snapshot.prices.now).Time())
-		t.justOpened.Add(n.Index)
+	case n.OpensAt(cy.snapshot.prices.now) > cy.snapshot.prices.now:
+		cy.wakeAt(n.OpensAt(cy.snapshot.prices.now).Time())
+		cy.justOpened.Add(n.Index)
 		c.targets.take(n)
 	default:
 		p.releaseTo(c, n)
@@ -116,41 +116,41 @@ func (c *candidate) leavesMostElsewhere(n *placement.Node) bool {
 	return 2*(n.Pods+1) <= c.packing.Pods || !c.expectsNodes()
 }
 
-// useRoomLeft lets pods that wait for new nodes exceed their share, once all workloads have had their turn. An autoscaler adds no
-// node while it sees room.
-func (p *placer) useRoomLeft(c *candidate) {
-	takesMore := func(n *placement.Node) bool { return p.turn.takesPodNow(n) && c.leavesMostElsewhere(n) }
-	for c.awaitsNodes() && c.targets != nil && p.turn.mayGo(c) > 0 {
+// useCapacityLeft lets pods that wait for new nodes exceed their share, once all workloads have had their turn. An autoscaler adds no
+// node while it sees capacity.
+func (p *placer) useCapacityLeft(c *candidate) {
+	takesMore := func(n *placement.Node) bool { return p.cycle.takesPodNow(n) && c.leavesMostElsewhere(n) }
+	for c.awaitsNodes() && c.targets != nil && p.cycle.mayStart(c) > 0 {
 		if !p.exceedShare(c, takesMore) {
 			return
 		}
 	}
 }
 
-// awaitsZone reports whether the pods of a candidate wait until each zone that must get some has room. A pull before that would start
+// awaitsZone reports whether the pods of a candidate wait until each zone that must get some has capacity. A pull before that would start
 // a single pod.
-func (t *turn) awaitsZone(c *candidate) bool {
+func (cy *cycle) awaitsZone(c *candidate) bool {
 	plan := &c.targets.plan
 	if plan.ZoneSkew == 0 || !c.expectsNodes() {
 		return false
 	}
-	withRoom := t.snapshot.zonesWithRoom(c.group, t.justOpened)
+	withCapacity := cy.snapshot.zonesWithCapacity(c.group, cy.justOpened)
 	fewest, _ := plan.PerZone()
-	return slices.ContainsFunc(plan.EvenZones, func(zone int) bool { return plan.PodsInZone[zone] < fewest && !withRoom.Has(zone) })
+	return slices.ContainsFunc(plan.EvenZones, func(zone int) bool { return plan.PodsInZone[zone] < fewest && !withCapacity.Has(zone) })
 }
 
-// reserveZones keeps room in the other zones for pods that wait for a zone. Otherwise pods without a constraint would fill each node
-// as it comes, and the zones would never have room at the same time.
+// reserveZones keeps capacity in the other zones for pods that wait for a zone. Otherwise pods without a constraint would fill each node
+// as it comes, and the zones would never have capacity at the same time.
 func (p *placer) reserveZones(c *candidate) {
-	t := p.turn
-	if !t.awaitsZone(c) {
+	cy := p.cycle
+	if !cy.awaitsZone(c) {
 		return
 	}
 	_, most := c.targets.plan.PerZone()
 	pods := slices.Clone(c.targets.plan.PodsInZone)
-	for n := range t.cluster.nodes.roomiest(c.targets.withRoom, nil) {
-		for pods[n.zoneNumber] < most && t.snapshot.takes(n, c.group.Size) > 0 {
-			t.snapshot.promise(n, c.group.Size)
+	for n := range cy.cluster.nodes.emptiest(c.targets.withCapacity, nil) {
+		for pods[n.zoneNumber] < most && cy.snapshot.takes(n, c.group.Size) > 0 {
+			cy.snapshot.promise(n, c.group.Size)
 			pods[n.zoneNumber]++
 		}
 	}
@@ -160,14 +160,14 @@ func (p *placer) reserveZones(c *candidate) {
 // lacked its pull, the pods could not start in the others either.
 //
 // Example: 6 pulls are left. 11 pods need 3 of them, and the DaemonSets of two more nodes need 2. A newcomer must not take 2.
-func (t *turn) keepQuotaForZones() {
-	if len(t.growing) == 0 {
+func (cy *cycle) keepQuotaForZones() {
+	if len(cy.growing) == 0 {
 		return
 	}
 	bill := newNodeBill()
-	for _, c := range t.candidates {
+	for _, c := range cy.candidates {
 		if c.awaitsNodes() && c.targets != nil && c.targets.plan.ZoneSkew > 0 && c.group.marked > 0 {
-			bill.addPods(t, c, c.group.marked, min(c.group.marked, c.targets.plan.Pulls))
+			bill.addPods(cy, c, c.group.marked, min(c.group.marked, c.targets.plan.Pulls))
 		}
 	}
 	for a, units := range bill.units {
@@ -180,14 +180,14 @@ func (t *turn) keepQuotaForZones() {
 //
 // Example: 12 pods have a skew of 1, and only zone a has a new node. They wait for nodes in b and c, and then 4 go to each.
 func (p *placer) fillZones(c *candidate) (units core.Units, placed bool) {
-	t := p.turn
-	if t.hasFirstNodes(c) {
+	cy := p.cycle
+	if cy.hasFirstNodes(c) {
 		return 0, false
 	}
 	plan := &c.targets.plan
-	mayPull := !t.awaitsZone(c)
-	for t.mayGo(c) > 0 {
-		if p.releaseTo(c, c.targets.chooseWarm(plan.BelowShare, plan.KeepsZonesEven, t.takesPodNow)) {
+	mayPull := !cy.awaitsZone(c)
+	for cy.mayStart(c) > 0 {
+		if p.releaseTo(c, c.targets.chooseWarm(plan.BelowShare, plan.KeepsZonesEven, cy.takesPodNow)) {
 			placed = true
 			continue
 		}
@@ -202,7 +202,7 @@ func (p *placer) fillZones(c *candidate) (units core.Units, placed bool) {
 				break
 			}
 		}
-		if warm == nil || !t.takesPodNow(warm) || !c.leavesMostElsewhere(warm) || !p.releaseTo(c, warm) {
+		if warm == nil || !cy.takesPodNow(warm) || !c.leavesMostElsewhere(warm) || !p.releaseTo(c, warm) {
 			break
 		}
 		placed = true
@@ -211,9 +211,9 @@ func (p *placer) fillZones(c *candidate) (units core.Units, placed bool) {
 }
 
 // preempt sends pods that fit nowhere to the nodes of pods with a lower priority, the highest priority first. The scheduler preempts
-// only for a pod that has no other place, so this comes after all room was given away.
+// only for a pod that has no other place, so this comes after all capacity was given away.
 func (p *placer) preempt(line []*candidate, grant func(*candidate) (core.Units, bool)) {
-	t := p.turn
+	cy := p.cycle
 	type kind struct {
 		pods     podKind
 		priority int32
@@ -223,32 +223,32 @@ func (p *placer) preempt(line []*candidate, grant func(*candidate) (core.Units, 
 	scattered := map[core.PoolID]int{}
 	for _, c := range line {
 		g := c.group
-		if !c.awaitsNodes() || t.mayGo(c) <= 0 || t.hasJustOpened(g.Pool) {
+		if !c.awaitsNodes() || cy.mayStart(c) <= 0 || cy.hasJustOpened(g.Pool) {
 			continue
 		}
 		key := kind{pods: podKind{g.Pool, g.Size}, priority: g.Priority}
 		if _, known := victims[key]; !known {
-			victims[key] = t.snapshot.victimsOf(g)
+			victims[key] = cy.snapshot.victimsOf(g)
 		}
 		switch {
-		case len(victims[key]) == 0 || c.targets == nil || !t.fitsNowhere(c):
-		case t.snapshot.preemptsPredictably(g, victims[key]):
+		case len(victims[key]) == 0 || c.targets == nil || !cy.fitsNowhere(c):
+		case cy.snapshot.preemptsPredictably(g, victims[key]):
 			c.targets.addVictims(victims[key])
 			preempting = append(preempting, c)
 		default:
-			scattered[g.Pool] += p.preemptAnywhere(c, t.snapshot.placesOfVictims(g, victims[key])-scattered[g.Pool])
+			scattered[g.Pool] += p.preemptAnywhere(c, cy.snapshot.placesOfVictims(g, victims[key])-scattered[g.Pool])
 		}
 	}
 	slices.SortStableFunc(preempting, func(a, b *candidate) int { return cmp.Compare(b.group.Priority, a.group.Priority) })
 	for _, c := range preempting { // a victim's place is often too small to be worth a pull
-		p.useRoomLeft(c)
+		p.useCapacityLeft(c)
 	}
 	p.fillNewNodes(preempting, grant)
 	for _, c := range preempting {
-		for granted := true; granted && t.mayGo(c) > 0; {
+		for granted := true; granted && cy.mayStart(c) > 0; {
 			_, granted = grant(c)
 		}
-		p.useRoomLeft(c)
+		p.useCapacityLeft(c)
 	}
 }
 
@@ -257,25 +257,25 @@ func (p *placer) preempt(line []*candidate, grant func(*candidate) (core.Units, 
 //
 // Example: 12 pods can preempt on 12 nodes, and 3 pulls are left. Three would start that way, and all 12 on three new nodes.
 func (p *placer) preemptAnywhere(c *candidate, places int) int {
-	t := p.turn
-	pods := min(places, t.mayGo(c))
+	cy := p.cycle
+	pods := min(places, cy.mayStart(c))
 	if pods <= 0 {
 		return 0
 	}
 	makesWait := func(cost Cost) bool {
-		a := t.snapshot.named(cost.Account)
+		a := cy.snapshot.named(cost.Account)
 		return a.waitOf(c.group, supply.Demand{Units: a.ofPods.Units + a.scattered + cost.Units, Pulls: a.ofPods.Pulls + pods}) > soonEnough
 	}
-	if slices.ContainsFunc(c.costOf(pods), makesWait) && !t.snapshot.mustPreempt(c.group) {
+	if slices.ContainsFunc(c.costOf(pods), makesWait) && !cy.snapshot.mustPreempt(c.group) {
 		return 0
 	}
 	for c.toPreempt = pods; c.toPreempt > 0; c.toPreempt-- {
 		costs := slices.Clone(c.costOf(1))
-		if _, ok := p.constraints.release(t, c, 1); !ok {
+		if _, ok := p.constraints.release(cy, c, 1); !ok {
 			break
 		}
 		for _, cost := range costs {
-			t.snapshot.named(cost.Account).scattered += cost.Units
+			cy.snapshot.named(cost.Account).scattered += cost.Units
 		}
 	}
 	return pods

@@ -33,7 +33,7 @@ func TestPodsAreOnlyPlacedWhereTheSchedulerFollows(t *testing.T) {
 			released := 0
 			for _, r := range d.Releases {
 				released += r.Count
-				if (r.Node != "") != tc.placed || r.Only != tc.nominate {
+				if (r.Node != "") != tc.placed || r.Nominate != tc.nominate {
 					t.Errorf("release %+v, want a node: %t, and a nomination: %t", r, tc.placed, tc.nominate)
 				}
 			}
@@ -85,8 +85,8 @@ func TestDiscouragedNodesAreALastResort(t *testing.T) {
 	}
 }
 
-// Four of 16 pods are lost, and n1 has their image. The last reading said that 52 of 100 pulls are left, but others may have taken
-// them. All four must go to n1, which is a sound spread, unless a new reading says that more nodes can pull.
+// Four of 16 pods are lost, and n1 has their image. The last probe result said that 52 of 100 pulls are left, but others may have taken
+// them. All four must go to n1, which is a sound spread, unless a new probe result says that more nodes can pull.
 func TestRepairsDoNotPullOnAnOutdatedReading(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {
@@ -151,7 +151,7 @@ func (m *machine) reportNoLimit() {
 func (m *machine) passWithoutLimit(d time.Duration) {
 	for range d / time.Minute {
 		m.now = m.now.Add(time.Minute)
-		m.observe(Event{Reading: &Reading{Account: hub, Observation: quota.Observation{SentAt: m.now, Status: 200}}})
+		m.observe(Event{ProbeResult: &ProbeResult{Account: hub, Observation: quota.Observation{SentAt: m.now, Status: 200}}})
 		m.decide()
 	}
 }

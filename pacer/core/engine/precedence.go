@@ -13,29 +13,29 @@ import (
 const smallShare = 10
 
 // isSmall reports whether a candidate adds few pods: even a pull for each of them is a tenth of each limit at most.
-func (t *turn) isSmall(c *candidate) bool {
+func (cy *cycle) isSmall(c *candidate) bool {
 	return !slices.ContainsFunc(c.accounts, func(a *accountState) bool {
-		return t.leastCostIfSpread(c, a)*smallShare > a.ledger.Limit()
+		return cy.leastCostIfSpread(c, a)*smallShare > a.ledger.Limit()
 	})
 }
 
 // leastCostIfSpread returns what the pods of a candidate cost an account at least, if each of them pulls.
-func (t *turn) leastCostIfSpread(c *candidate, a *accountState) (units core.Units) {
-	for _, u := range t.cluster.uses(c.group) {
+func (cy *cycle) leastCostIfSpread(c *candidate, a *accountState) (units core.Units) {
+	for _, u := range cy.cluster.uses(c.group) {
 		if slices.Contains(u.accounts, a.account) {
-			units += core.Units(c.podsWanted()) * t.snapshot.prices.leastPrice(u.image, a.account)
+			units += core.Units(c.podsWanted()) * cy.snapshot.prices.leastPrice(u.image, a.account)
 		}
 	}
 	return units
 }
 
 // releaseBeforeUngated releases a small candidate that would lose its pulls by waiting.
-func (t *turn) releaseBeforeUngated(c *candidate) {
-	if c.group.Paused || c.group.Pinned || !t.losesByWaiting(c) {
+func (cy *cycle) releaseBeforeUngated(c *candidate) {
+	if c.group.Paused || c.group.Pinned || !cy.losesByWaiting(c) {
 		return
 	}
-	if reason, _ := t.stoppedBy(c); reason == "" {
-		t.release(c, min(t.mayGo(c), c.wave.pulls), core.Budget)
+	if reason, _ := cy.stoppedBy(c); reason == "" {
+		cy.release(c, min(cy.mayStart(c), c.wave.pulls), core.Budget)
 	}
 }
 
@@ -44,8 +44,8 @@ func (t *turn) releaseBeforeUngated(c *candidate) {
 //
 // Example: 100 pulls remain, and the DaemonSets of 60 nodes that boot for other pods will ask for 120. A service that needs 6 gets them
 // now, or in the next window.
-func (t *turn) losesByWaiting(c *candidate) bool {
-	if !t.unbound.pending.bringNodes || !t.isSmall(c) {
+func (cy *cycle) losesByWaiting(c *candidate) bool {
+	if !cy.unbound.pending.bringNodes || !cy.isSmall(c) {
 		return false
 	}
 	loses := false
@@ -53,8 +53,8 @@ func (t *turn) losesByWaiting(c *candidate) bool {
 		if !a.usable || a.unlimited || a.account.Paused || !a.breaker.Closed() {
 			return false
 		}
-		cost := t.leastCostIfSpread(c, a)
-		free := t.snapshot.free(a, c.group.Class)
+		cost := cy.leastCostIfSpread(c, a)
+		free := cy.snapshot.free(a, c.group.Class)
 		if free+a.ledger.Ungated() < cost {
 			return false
 		}

@@ -7,7 +7,7 @@ import (
 	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
 )
 
-// A gated pod cannot preempt. So the room that pods of lower priority take is room for it too: it is released, and the scheduler
+// A gated pod cannot preempt. So the capacity that pods of lower priority take is capacity for it too: it is released, and the scheduler
 // preempts them. The scheduler chooses the victims by its own ranking, and overwrites a nomination.
 
 // victimsGoneWithin is how long a node keeps a place for a pod that preempts. It is twice the default grace period.
@@ -17,7 +17,7 @@ const victimsGoneWithin = time.Minute
 // --expendable-pods-priority-cutoff.
 const expendableBelow = -10
 
-// victimsOf returns, for the nodes on which preemption makes room for a pod of a group, what the pods of lower priority request.
+// victimsOf returns, for the nodes on which preemption makes capacity for a pod of a group, what the pods of lower priority request.
 func (s *snapshot) victimsOf(g *group) map[*node]Spare {
 	var victims map[*node]Spare
 	pool := s.cluster.poolNodes(g.Pool)
@@ -33,7 +33,7 @@ func (s *snapshot) victimsOf(g *group) map[*node]Spare {
 		}
 	}
 	for n, freed := range victims {
-		// The scheduler does not preempt while it sees room elsewhere. Otherwise one pod after the other would go there and pull.
+		// The scheduler does not preempt while it sees capacity elsewhere. Otherwise one pod after the other would go there and pull.
 		if s.spareOn(n).Plus(freed, 1).Takes(g.Size) == 0 || s.now.Sub(n.notPreemptedAt) < victimsGoneWithin {
 			delete(victims, n)
 		}

@@ -9,10 +9,10 @@ import (
 
 // PrePullNode is a node that may get the images of a workload before pods need them.
 type PrePullNode struct {
-	Zone string
-	Runs bool // it runs pods of the workload
-	Has  bool // it has the images, or is pulling them
-	Room int  // how many more of the pods fit
+	Zone     string
+	Runs     bool // it runs pods of the workload
+	Has      bool // it has the images, or is pulling them
+	Capacity int  // how many more of the pods fit
 }
 
 // ChoosePrePullNodes returns the indexes of up to count nodes, the most needed first: those that run the workload, those that have
@@ -31,17 +31,17 @@ func ChoosePrePullNodes(nodes []PrePullNode, count int) []int {
 			running = append(running, i)
 		case n.Has:
 			cached = append(cached, i)
-		case n.Room <= 0:
+		case n.Capacity <= 0:
 			full = append(full, i)
 		default:
-			cold = append(cold, placement.Node{Index: i, Zone: zones[n.Zone], Room: n.Room, PullingSince: stamp.Never})
+			cold = append(cold, placement.Node{Index: i, Zone: zones[n.Zone], Capacity: n.Capacity, PullingSince: stamp.Never})
 		}
-		if n.Runs || (n.Has && n.Room > 0) {
+		if n.Runs || (n.Has && n.Capacity > 0) {
 			plan.PodsInZone[zones[n.Zone]]++
 		}
 	}
 	chosen := slices.Concat(running, cached)
-	slices.SortStableFunc(cold, func(a, b placement.Node) int { return b.Room - a.Room })
+	slices.SortStableFunc(cold, func(a, b placement.Node) int { return b.Capacity - a.Capacity })
 	for range min(len(cold), count-len(chosen)) {
 		next := plan.Choose(cold)
 		chosen = append(chosen, next.Index)

@@ -28,7 +28,7 @@ func TestNeverThrottledWhateverHappens(t *testing.T) {
 		for i, class := range []core.Class{core.ClassServing, core.ClassRollout, core.ClassRollout, core.ClassCI} {
 			m.group(fmt.Sprintf("g%d", i), fmt.Sprintf("ns%d", i%3), class)
 		}
-		m.fullTurnsOnly = rapid.Bool().Draw(t, "full turns only")
+		m.fullCyclesOnly = rapid.Bool().Draw(t, "full turns only")
 		decisions := 0
 		t.Repeat(map[string]func(*rapid.T){
 			"wait": func(t *rapid.T) {
@@ -78,7 +78,7 @@ func TestNeverThrottledWhateverHappens(t *testing.T) {
 				}
 			},
 		})
-		if m.fullTurnsOnly {
+		if m.fullCyclesOnly {
 			checkReplay(t, m.trace, decisions)
 		}
 	})
@@ -183,7 +183,7 @@ func decideOn(t *rapid.T, events []Event) []byte {
 	e := New(Config{})
 	e.Replace(epoch, World{Events: events})
 	for _, account := range []core.AccountID{hub, "quay"} {
-		e.Observe(epoch.Add(10*time.Second), Event{Reading: &Reading{Account: account, Observation: quota.Observation{
+		e.Observe(epoch.Add(10*time.Second), Event{ProbeResult: &ProbeResult{Account: account, Observation: quota.Observation{
 			SentAt: epoch.Add(10 * time.Second), Status: 200,
 			Header: quota.Header{Limit: 20, HasLimit: true, Remaining: 7, HasRemaining: true, Window: time.Hour},
 		}}})

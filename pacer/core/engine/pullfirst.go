@@ -32,44 +32,44 @@ func (c *cluster) notePulledFirst(now time.Time, g *group, p *pod) {
 
 // releasePrepared releases replacements to the nodes that have pulled first for them. No constraint applies: their pulls have
 // waited already, and their predecessors are deleted.
-func (t *turn) releasePrepared(c *candidate) {
+func (cy *cycle) releasePrepared(c *candidate) {
 	g := c.group
 	if g.prepared == 0 {
 		return
 	}
 	sent := map[*node]int{}
-	for _, p := range g.held.matching(func(p *pod) bool { return p.prepared != nil && !p.foreignGate && !p.goNow }) {
-		n := t.cluster.nodes.find(p.prepared.ID)
-		if n == nil || t.releasable(c) <= 0 {
+	for _, p := range g.held.matching(func(p *pod) bool { return p.prepared != nil && !p.foreignGate && !p.releaseNow }) {
+		n := cy.cluster.nodes.find(p.prepared.ID)
+		if n == nil || cy.releasable(c) <= 0 {
 			continue
 		}
 		r := Release{Group: g.ID, Count: 1, Reason: core.Warm, Pods: []core.PodID{p.id}, Unpacked: true}
-		if missingOn(n, t.cluster.uses(g)) { // there was no pre-pull, and its quota is reserved instead
+		if missingOn(n, cy.cluster.uses(g)) { // there was no pre-pull, and its quota is reserved instead
 			r.Reason = core.Budget
 		}
 		// A volume may tie the pod to the node of its sibling, which only the scheduler knows.
-		if !g.Stateful || !t.hasNodeWithFewer(g, g.revision.owner.siblingsOn(n)+sent[n], sent) {
+		if !g.Stateful || !cy.hasNodeWithFewer(g, g.revision.owner.siblingsOn(n)+sent[n], sent) {
 			r.Rank = g.rankBeside(g.revision.siblingsOn(n) + sent[n])
 			r.Node = n.ID
 			r.Nodes = []core.NodeID{n.ID}
-			r.Only = true
-			t.snapshot.send(g, n)
+			r.Nominate = true
+			cy.snapshot.send(g, n)
 			sent[n]++
 			c.placed++
 		}
-		t.addRelease(c, r)
+		cy.addRelease(c, r)
 		c.granted++
 		c.stillHeld--
 	}
 }
 
-// hasNodeWithFewer reports whether a node with capacity has fewer pods of a group's workload. sent are those that this turn has added.
-func (t *turn) hasNodeWithFewer(g *group, pods int, sent map[*node]int) bool {
+// hasNodeWithFewer reports whether a node with capacity has fewer pods of a group's workload. sent are those that this cycle has added.
+func (cy *cycle) hasNodeWithFewer(g *group, pods int, sent map[*node]int) bool {
 	if pods == 0 {
 		return false
 	}
-	for n := range t.cluster.nodes.each(t.cluster.nodesWithRoom(g.Pool, g.Size).all) {
-		if t.snapshot.usable(n) && t.snapshot.takes(n, g.Size) > 0 && g.revision.owner.siblingsOn(n)+sent[n] < pods {
+	for n := range cy.cluster.nodes.each(cy.cluster.nodesWithCapacity(g.Pool, g.Size).all) {
+		if cy.snapshot.usable(n) && cy.snapshot.takes(n, g.Size) > 0 && g.revision.owner.siblingsOn(n)+sent[n] < pods {
 			return true
 		}
 	}
@@ -87,10 +87,10 @@ func (g *group) prePullPods() int {
 // prePullWaitsForProbe reports whether the pull for a held deletion waits for a probe. The webhook may have held the deletion because
 // its own probe found no quota. Far from the limit, only a probe that is due already is worth the wait: another follows 5 s after each
 // pull, and would delay every pod of a StatefulSet.
-func (t *turn) prePullWaitsForProbe(c *candidate, a *accountState) bool {
-	isFar := a.usable && plan.Headroom(t.snapshot.free(a, core.ClassNodeCritical), a.ledger.Limit()) > 0
-	if isFar && a.ledger.NextProbe(true, probeJitter).After(t.now) {
+func (cy *cycle) prePullWaitsForProbe(c *candidate, a *accountState) bool {
+	isFar := a.usable && plan.Headroom(cy.snapshot.free(a, core.ClassNodeCritical), a.ledger.Limit()) > 0
+	if isFar && a.ledger.NextProbe(true, probeJitter).After(cy.now) {
 		return false
 	}
-	return t.waitsForProbe(c, a)
+	return cy.waitsForProbe(c, a)
 }

@@ -298,7 +298,7 @@ func TestAReplacementGoesToItsPreparedNodeWhateverHoldsOthers(t *testing.T) {
 	if len(d.Releases) != 1 || len(d.Holds) != 1 || d.Holds[0].Count != 1 {
 		t.Fatalf("released %+v and held %+v, want one of each", d.Releases, d.Holds)
 	}
-	if r := d.Releases[0]; !slices.Equal(r.Pods, []core.PodID{p.ID}) || r.Node != "n2" || !r.Only || len(r.Cost) > 0 {
+	if r := d.Releases[0]; !slices.Equal(r.Pods, []core.PodID{p.ID}) || r.Node != "n2" || !r.Nominate || len(r.Cost) > 0 {
 		t.Errorf("released %+v, want %s nominated for n2 at no cost", r, p.ID)
 	}
 }

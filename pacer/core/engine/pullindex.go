@@ -48,7 +48,7 @@ func (c *cluster) countSlots(now stamp.Time, a *account, rule slotRule) int {
 	return x.total
 }
 
-// findStall reports whether the pulls of an account show that the registry does not keep up. If they do not, lookAt is when they
+// findStall reports whether the pulls of an account show that the registry does not keep up. If they do not, lookUpImage is when they
 // may without a further event, or zero.
 func (c *cluster) findStall(now time.Time, a *account) (stall learner.Stall, found bool, lookAt time.Time) {
 	many := c.manyPulls()
@@ -99,7 +99,7 @@ func (c *cluster) starvedTransfers(now time.Time, a *account) (starved []learner
 	}
 	c.transfers = starved
 	if _, next := x.due.First(); next != stamp.Never {
-		nextAt = now.Add(max(next.Sub(at), TurnIdle))
+		nextAt = now.Add(max(next.Sub(at), CycleIdle))
 	}
 	return starved, nextAt
 }

@@ -219,7 +219,7 @@ func (t *pullTracker) endFor(now time.Time, key pullKey, u *use, started *pod) {
 	}
 	running.pods = append(running.pods[:0], started)
 	t.end(now, running, quota.Pulled)
-	t.cluster.nodes.believe(now, key.node, u.image)
+	t.cluster.nodes.assumeImage(now, key.node, u.image)
 	for _, p := range others {
 		t.join(now, key, p)
 	}
@@ -269,10 +269,10 @@ func (t *pullTracker) leave(now time.Time, p *pod, end func(*node) quota.Outcome
 	delete(t.starts, p)
 }
 
-// bookUnseen keeps the units of a pod that is gone before it was seen on a node. Of changes that come together, informers show only
+// bookVanishedPod keeps the units of a pod that is gone before it was seen on a node. Of changes that come together, informers show only
 // the last, so the pod may have been bound and have pulled. The next probe frees the units. A declared limit is not probed and would
 // lose them for a whole window, so nothing is kept there.
-func (t *pullTracker) bookUnseen(now time.Time, p *pod) {
+func (t *pullTracker) bookVanishedPod(now time.Time, p *pod) {
 	g := p.group.Get()
 	if g == nil || p.set != &g.unbound || p.phase == PodUnschedulable {
 		return

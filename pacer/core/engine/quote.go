@@ -14,7 +14,7 @@ import (
 type Question struct {
 	World    World                            // what matters to them of the cluster, each event after those that it names
 	State    State                            // what is known of the accounts
-	Readings []Reading                        // what their class has left there
+	Readings []ProbeResult                    // what their class has left there
 	Ahead    map[core.AccountID]core.Units    // what others wait for and get first
 	Books    map[core.AccountID]*quota.Ledger // says when accounts expect more units
 	// Group is theirs, and Pods how many come. If the group is pinned, each goes to the node at its place in To.
@@ -55,10 +55,10 @@ func Quote(now time.Time, q Question) Answer {
 	for _, c := range q.Constraints {
 		e.AddConstraint(c)
 	}
-	e.Restore(now.Add(-time.Minute), q.State) // the readings must be newer
+	e.Restore(now.Add(-time.Minute), q.State) // the probe results must be newer
 	var events []Event
 	for i := range q.Readings {
-		events = append(events, Event{Reading: &q.Readings[i]})
+		events = append(events, Event{ProbeResult: &q.Readings[i]})
 	}
 	if q.Group.Follow != nil { // the autoscaler may not answer, and a quote is an upper bound
 		q.Group.Follow = new(*q.Group.Follow)
@@ -77,32 +77,32 @@ func Quote(now time.Time, q Question) Answer {
 	if q.Pods == 0 {
 		return Answer{}
 	}
-	var t turn
-	e.decide(&t, e.now)
-	return answerOf(&t, q)
+	var cy cycle
+	e.decide(&cy, e.now)
+	return answerOf(&cy, q)
 }
 
-// answerOf reads from a turn what happens to the pods of a question.
-func answerOf(t *turn, q Question) Answer {
-	c := t.candidateOf(q.Group.ID)
+// answerOf reads from a cycle what happens to the pods of a question.
+func answerOf(cy *cycle, q Question) Answer {
+	c := cy.candidateOf(q.Group.ID)
 	var out Answer
-	out.addReleases(t, c.group)
-	out.addRest(t, c, q.Pods)
-	prices := t.snapshot.prices
-	for _, g := range t.cluster.sortedGroups() {
-		for _, charge := range prices.appendCharges(nil, g, &t.unbound.pending) {
+	out.addReleases(cy, c.group)
+	out.addRest(cy, c, q.Pods)
+	prices := cy.snapshot.prices
+	for _, g := range cy.cluster.sortedGroups() {
+		for _, charge := range prices.appendCharges(nil, g, &cy.unbound.pending) {
 			p := out.pulling(charge.ask.Image, charge.ask.Account)
 			p.Price = charge.ask.Price
 			p.Sure = prices.isSure(p.Image, charge.account)
-			p.Exempt = t.cluster.images.isExempt(p.Image, charge.account)
+			p.Exempt = cy.cluster.images.isExempt(p.Image, charge.account)
 		}
 	}
-	holds := t.decision.Holds
+	holds := cy.decision.Holds
 	if i := slices.IndexFunc(holds, func(h Hold) bool { return h.Group == q.Group.ID }); i >= 0 {
 		h := &holds[i]
 		if ledger := q.Books[h.Account]; ledger != nil {
-			outlook := ledger.Outlook(t.now)
-			h.Expected = expectedStart(t.now, &outlook, &t.snapshot.named(h.Account).breaker, h.Reason, q.Ahead[h.Account]+h.Need-h.Free)
+			outlook := ledger.Outlook(cy.now)
+			h.Expected = expectedStart(cy.now, &outlook, &cy.snapshot.named(h.Account).breaker, h.Reason, q.Ahead[h.Account]+h.Need-h.Free)
 		}
 		out.Hold = h
 	}
@@ -110,11 +110,11 @@ func answerOf(t *turn, q Question) Answer {
 }
 
 // addReleases counts the pods that start at once, and the pulls of those that have a node.
-func (a *Answer) addReleases(t *turn, g *group) {
+func (a *Answer) addReleases(cy *cycle, g *group) {
 	var pulling bitset.Set
-	for _, r := range t.decision.Releases {
+	for _, r := range cy.decision.Releases {
 		a.Now += r.Count
-		n := t.cluster.nodes.find(r.Node)
+		n := cy.cluster.nodes.find(r.Node)
 		if n == nil {
 			continue
 		}
@@ -123,7 +123,7 @@ func (a *Answer) addReleases(t *turn, g *group) {
 			continue
 		}
 		pulling.Add(n.index)
-		for i, pull := range t.snapshot.prices.newPulls(g, n) {
+		for i, pull := range cy.snapshot.prices.newPulls(g, n) {
 			if i == 0 {
 				a.Joining--
 			}
@@ -137,7 +137,7 @@ func (a *Answer) addReleases(t *turn, g *group) {
 }
 
 // addRest counts the pulls of the pods that wait, and of those whose node the scheduler chooses.
-func (a *Answer) addRest(t *turn, c *candidate, pods int) {
+func (a *Answer) addRest(cy *cycle, c *candidate, pods int) {
 	follows := c.targets != nil && !c.noTargets
 	if follows {
 		a.Joining += max(0, c.stillHeld-c.targets.plan.Pulls)
@@ -149,7 +149,7 @@ func (a *Answer) addRest(t *turn, c *candidate, pods int) {
 			a.Together = together
 		}
 	}
-	for _, charge := range t.snapshot.prices.appendCharges(nil, c.group, &t.unbound.pending) {
+	for _, charge := range cy.snapshot.prices.appendCharges(nil, c.group, &cy.unbound.pending) {
 		p := a.pulling(charge.ask.Image, charge.ask.Account)
 		charge.ask.Price = 1 // this counts pulls, not units
 		p.Alone = int(charge.ask.UpTo(pods))

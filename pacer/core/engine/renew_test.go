@@ -20,7 +20,7 @@ func retry(r *retries, d Decision, pods []evictions.ThrottledPod, price core.Uni
 	return chosen
 }
 
-// Each reading is used once. If the next pod is refused too, the one after it comes later each time, like the
+// Each probe result is used once. If the next pod is refused too, the one after it comes later each time, like the
 // back-off of a kubelet.
 func TestPodsAreReplacedNoMoreOftenThanTheyLearnFrom(t *testing.T) {
 	t.Parallel()

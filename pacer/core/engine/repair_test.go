@@ -113,7 +113,7 @@ func TestTheNextEngineKnowsImagesThatNodesDoNotListYet(t *testing.T) {
 	}
 }
 
-// The last reading is a minute old and shows units. The successors of drained pods wait for the next one, 2 s at most,
+// The last probe result is a minute old and shows units. The successors of drained pods wait for the next one, 2 s at most,
 // and then go where they can start: builds may have taken all units meanwhile.
 func TestRepairsGoByANewReading(t *testing.T) {
 	t.Parallel()
@@ -149,7 +149,7 @@ func TestRepairsGoByANewReading(t *testing.T) {
 	}
 }
 
-// A repair that joins the pull of its sibling costs nothing, whatever the next reading says. While it waited for that, the pods
+// A repair that joins the pull of its sibling costs nothing, whatever the next probe result says. While it waited for that, the pods
 // of other workloads could take the node's last places, and it would need a pull of its own.
 func TestRepairsThatShareAPullWaitForNoReading(t *testing.T) {
 	t.Parallel()

@@ -26,7 +26,7 @@ func TestAnotherRegistrysQuotaCausesNoLookAtThrottledPods(t *testing.T) {
 	for range 5 {
 		m.advance(10 * time.Second)
 		m.answer(hub, 429, 0)
-		m.observe(Event{Reading: &Reading{Account: "quay", Observation: quota.Observation{SentAt: m.now, Status: 200}}})
+		m.observe(Event{ProbeResult: &ProbeResult{Account: "quay", Observation: quota.Observation{SentAt: m.now, Status: 200}}})
 	}
 	d := m.engine.Decide(m.now)
 	if free := m.engine.bookings.retries.freeUnits(m.now, d.Accounts); d.FailingPods != pods || len(free) != 1 || free["quay"] == 0 {
@@ -34,5 +34,5 @@ func TestAnotherRegistrysQuotaCausesNoLookAtThrottledPods(t *testing.T) {
 	}
 
 	clear(m.engine.cluster.groups["logs"].bound.pods) // a look at any of them panics
-	evictionPlanner{turn: &m.engine.last.turn, retries: &m.engine.bookings.retries}.retryPulls()
+	evictionPlanner{cycle: &m.engine.last.cycle, retries: &m.engine.bookings.retries}.retryPulls()
 }

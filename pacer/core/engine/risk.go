@@ -9,7 +9,7 @@ import (
 	"github.com/pullpace/pace/pacer/core/quota"
 )
 
-// Risk is a workload that would not come back at once if one node were lost: the other nodes with its images lack room,
+// Risk is a workload that would not come back at once if one node were lost: the other nodes with its images lack capacity,
 // and an account lacks the units to pull them elsewhere.
 type Risk struct {
 	Workload string
@@ -31,7 +31,7 @@ const (
 )
 
 // Risks lists the workloads at risk, the worst first. It looks at each workload alone: others that lose pods with the
-// same node may take the same room and units. It looks at every pod, so call it once a minute and not each turn.
+// same node may take the same capacity and units. It looks at every pod, so call it once a minute and not each cycle.
 func (e *Engine) Risks(now time.Time) []Risk {
 	s := e.snapshotAt(now)
 	ledgers := limitedLedgers(s)

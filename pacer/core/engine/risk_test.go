@@ -11,12 +11,12 @@ import (
 	"github.com/pullpace/pace/pacer/core/quota"
 )
 
-// serves puts running pods of a group on nodes that have their image, and leaves room for that many more on each.
-func (m *machine) serves(g Group, room int, pods ...int) {
+// serves puts running pods of a group on nodes that have their image, and leaves capacity for that many more on each.
+func (m *machine) serves(g Group, capacity int, pods ...int) {
 	for i := range pods {
 		node := core.NodeID(fmt.Sprintf("n%d", i))
 		m.observe(Event{Node: &Node{ID: node, Images: []core.Image{core.Image(g.ID)}}})
-		m.spare(node, room)
+		m.spare(node, capacity)
 	}
 	m.advance(time.Second)
 	m.groupAs(g, 0)
@@ -35,8 +35,8 @@ func TestWhatIsAtRiskIfANodeIsLost(t *testing.T) {
 	for name, tc := range map[string]struct {
 		group     Group
 		left      core.Units
-		room      int   // on each node that has the image
-		elsewhere int   // room on each other node
+		capacity  int   // on each node that has the image
+		elsewhere int   // capacity on each other node
 		pods      []int // on n0, n1, ...
 		node      core.NodeID
 		waiting   int // 0: no risk
@@ -57,7 +57,7 @@ func TestWhatIsAtRiskIfANodeIsLost(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			m := followed(100, tc.left, 6, tc.elsewhere)
-			m.serves(tc.group, tc.room, tc.pods...)
+			m.serves(tc.group, tc.capacity, tc.pods...)
 			var want []Risk
 			if tc.waiting > 0 {
 				risk := Risk{Workload: tc.group.Workload, Revision: "1", Node: tc.node, Waiting: tc.waiting, ImageNodes: len(tc.pods), Account: hub, Need: tc.need, Free: tc.left}
@@ -135,7 +135,7 @@ func TestTheWorstRisksComeFirst(t *testing.T) {
 	}
 }
 
-// BenchmarkRisks is 2,500 workloads of 20 pods each on 5,000 nodes that lack room. Either each image is on two
+// BenchmarkRisks is 2,500 workloads of 20 pods each on 5,000 nodes that lack capacity. Either each image is on two
 // nodes alone, or all are everywhere.
 func BenchmarkRisks(b *testing.B) {
 	const nodes, workloads, pods, images = 5000, 2500, 20, 50

@@ -32,13 +32,13 @@ func (s *snapshot) rollbackNodes(g *group, back []use, pods int) int {
 	warm := s.cluster.nodesHavingImages(nil, g, back, true)
 	following := plan.Following{Pods: pods, MinNodes: g.Follow.MinNodes}
 	for n := range s.cluster.nodes.each(warm) {
-		if room := s.takes(n, g.Size) + g.revision.podsOn(n); room > 0 {
-			following.Room += room
+		if capacity := s.takes(n, g.Size) + g.revision.podsOn(n); capacity > 0 {
+			following.Capacity += capacity
 			following.Fresh++
 		}
 	}
 	return following.Seeds(func(yield func(int) bool) {
-		for n := range s.cluster.nodes.roomiest(s.cluster.nodesWithRoom(g.Pool, g.Size), warm) {
+		for n := range s.cluster.nodes.emptiest(s.cluster.nodesWithCapacity(g.Pool, g.Size), warm) {
 			if !yield(s.takes(n, g.Size)) {
 				return
 			}

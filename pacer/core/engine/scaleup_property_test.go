@@ -15,7 +15,7 @@ import (
 )
 
 // capriciousPool is a pool whose autoscaler does anything at any time: it requests nodes, gives them up, and brings nodes with or
-// without room.
+// without capacity.
 type capriciousPool struct {
 	t       *rapid.T
 	machine *machine
@@ -32,11 +32,11 @@ type capriciousPool struct {
 func (p *capriciousPool) announce() {
 	p.machine.observe(Event{Pool: &Pool{ID: "all", Nodes: slices.Clone(p.nodes), Growth: new(p.growth)}})
 	web := p.machine.engine.cluster.groups["web"].Group
-	web.Room = &Room{Pods: p.coming, Coming: p.coming, PerNode: 10}
+	web.Capacity = &Capacity{Pods: p.coming, Coming: p.coming, PerNode: 10}
 	p.machine.observe(Event{Group: &web})
 }
 
-// join brings a node that is full at once, so that the pods still lack room.
+// join brings a node that is full at once, so that the pods still lack capacity.
 func (p *capriciousPool) join() {
 	id := core.NodeID(fmt.Sprint("new-", len(p.nodes)))
 	p.nodes = append(p.nodes, id)
@@ -118,7 +118,7 @@ func TestNoPodWaitsForANodeWithoutADeadline(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		p := &capriciousPool{t: t, machine: scalingUp(100, 20, nil), nodes: []core.NodeID{"n0", "n1"}}
 		p.machine.window = 24 * time.Hour
-		p.machine.fullTurnsOnly = true
+		p.machine.fullCyclesOnly = true
 		p.machine.probe()
 		p.growth = rapid.SampledFrom([]Growth{{Announced: true}, {Counted: true}, {}}).Draw(t, "autoscaler")
 		p.announce()

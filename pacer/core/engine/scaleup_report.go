@@ -11,51 +11,51 @@ import (
 
 // findUnguarded finds the pools in which pods without a gate wait for new nodes while pulls are short. It returns the pods that no
 // decision has counted yet.
-func (t *turn) findUnguarded() map[core.PoolID][]UnguardedPods {
+func (cy *cycle) findUnguarded() map[core.PoolID][]UnguardedPods {
 	var passed map[core.PoolID][]UnguardedPods
-	for _, g := range t.cluster.groupsThatAre(withoutNodes) {
+	for _, g := range cy.cluster.groupsThatAre(withoutNodes) {
 		if len(g.unschedulable) == 0 {
 			continue
 		}
-		pool := t.growing[g.Pool]
+		pool := cy.growing[g.Pool]
 		if pool != nil && pool.record.State == scaleup.Unanswered {
-			pool.seen.Coming = pool.seen.Coming || t.cluster.nodesComing(g)
+			pool.seen.Coming = pool.seen.Coming || cy.cluster.nodesComing(g)
 		}
-		short := t.shortAccountOf(g)
-		if short == nil || !t.getsNodes(g) {
+		short := cy.shortAccountOf(g)
+		if short == nil || !cy.getsNodes(g) {
 			continue
 		}
-		waiting, fresh := t.awaitingNodes(g)
+		waiting, fresh := cy.awaitingNodes(g)
 		if waiting == 0 {
 			continue
 		}
-		pool = t.growingPool(g.Pool)
+		pool = cy.growingPool(g.Pool)
 		pool.seen.Ungated = true
 		pool.record.Account = cmp.Or(pool.record.Account, short.account.ID)
 		if len(fresh) == 0 {
 			continue
 		}
-		reason := t.cluster.whyUnguarded(g)
+		reason := cy.cluster.whyUnguarded(g)
 		if pool.record.ReleasesMarked() {
 			reason = cmp.Or(reason, scaleup.NoNodeCame)
 		}
-		if reason == "" && t.unbound.pending.replacementsFillANode(g) {
+		if reason == "" && cy.unbound.pending.replacementsFillANode(g) {
 			reason = scaleup.AmongReplacements
 		}
 		if passed == nil {
 			passed = map[core.PoolID][]UnguardedPods{}
 		}
 		passed[g.Pool] = append(passed[g.Pool], UnguardedPods{Reason: cmp.Or(reason, scaleup.ReleasedEarlier), Pods: len(fresh), Workload: g.Workload})
-		t.unguarded = append(t.unguarded, fresh...)
+		cy.unguarded = append(cy.unguarded, fresh...)
 	}
 	return passed
 }
 
 // awaitingNodes counts the unschedulable pods of a group that may still get a new node, and lists those not reported yet.
-func (t *turn) awaitingNodes(g *group) (waiting int, fresh []*pod) {
+func (cy *cycle) awaitingNodes(g *group) (waiting int, fresh []*pod) {
 	for _, p := range g.unschedulable {
 		hasItsNode := p.node.Get() != nil || p.promisedNode != nil
-		if hasItsNode || t.cluster.parked(p, t.snapshot.prices.now) {
+		if hasItsNode || cy.cluster.parked(p, cy.snapshot.prices.now) {
 			continue
 		}
 		waiting++
@@ -67,19 +67,19 @@ func (t *turn) awaitingNodes(g *group) (waiting int, fresh []*pod) {
 }
 
 // getsNodes reports whether an autoscaler serves the pool of a group, or somebody has lately added a node to it.
-func (t *turn) getsNodes(g *group) bool {
-	return t.cluster.addsNodes(g) || t.now.Sub(t.cluster.lastJoined(g.Pool)) < scaleup.NodeWithin
+func (cy *cycle) getsNodes(g *group) bool {
+	return cy.cluster.addsNodes(g) || cy.now.Sub(cy.cluster.lastJoined(g.Pool)) < scaleup.NodeWithin
 }
 
 // shortAccountOf returns an account of a group that cannot serve all pulls that are expected, or nil.
-func (t *turn) shortAccountOf(g *group) *accountState {
+func (cy *cycle) shortAccountOf(g *group) *accountState {
 	isShort := func(account *account) bool {
-		a := t.snapshot.of(account)
+		a := cy.snapshot.of(account)
 		return a.limitsNewNodes() && (a.supply.State != supply.Limited || !a.supply.Covers(a.ofPods.Units, 0))
 	}
-	for _, u := range t.cluster.uses(g) {
+	for _, u := range cy.cluster.uses(g) {
 		if i := slices.IndexFunc(u.accounts, isShort); i >= 0 {
-			return t.snapshot.of(u.accounts[i])
+			return cy.snapshot.of(u.accounts[i])
 		}
 	}
 	return nil

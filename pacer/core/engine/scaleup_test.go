@@ -16,7 +16,7 @@ func scalingUp(limit, left core.Units, edit func(*Group)) *machine {
 	m.observe(Event{Pool: &Pool{ID: "all", Nodes: []core.NodeID{"n0", "n1"}, Growth: &Growth{Announced: true, Bundle: []ImageUse{hubUse("logs")}}}})
 	m.observe(Event{Group: &Group{ID: "other", Workload: "other", Pool: "all"}})
 	m.observe(Event{Pod: &Pod{ID: "other", Group: "other", Phase: PodPulled, Node: "n0"}})
-	g := Group{ID: "web", Workload: "web", Class: core.ClassRollout, Room: &Room{PerNode: 10}, Follow: &Follow{MinNodes: 3, Nominate: true, NewNodes: true}}
+	g := Group{ID: "web", Workload: "web", Class: core.ClassRollout, Capacity: &Capacity{PerNode: 10}, Follow: &Follow{MinNodes: 3, Nominate: true, NewNodes: true}}
 	if edit != nil {
 		edit(&g)
 	}
@@ -61,7 +61,7 @@ func TestNodesAreRequestedOnlyIfTheirPodsCanPullToo(t *testing.T) {
 	} {
 		m := scalingUp(100, tc.left, func(g *Group) {
 			if tc.zones {
-				g.Room.PerNode = 20
+				g.Capacity.PerNode = 20
 				g.Follow.EachZone = true
 				g.Follow.ZoneSkew = 1
 			}
@@ -76,7 +76,7 @@ func TestNodesAreRequestedOnlyIfTheirPodsCanPullToo(t *testing.T) {
 func TestMarkedPodsAreReleasedUnlessANodeIsComing(t *testing.T) {
 	t.Parallel()
 	for coming, released := range map[int]int{0: 40, 40: 0} {
-		m := scalingUp(100, 20, func(g *Group) { g.Room = &Room{Pods: coming, Coming: coming, PerNode: 10} })
+		m := scalingUp(100, 20, func(g *Group) { g.Capacity = &Capacity{Pods: coming, Coming: coming, PerNode: 10} })
 		m.decide()
 		m.observe(Event{Node: &Node{ID: "of-another-pool", Created: m.now}})
 		m.advance(scaleup.ClaimWithin - time.Second)
@@ -91,9 +91,9 @@ func TestMarkedPodsAreReleasedUnlessANodeIsComing(t *testing.T) {
 	}
 }
 
-// A turn may release only 16 pods if the API server is slow. These are booked at a pull each, which leaves no quota for the other marked
+// A cycle may release only 16 pods if the API server is slow. These are booked at a pull each, which leaves no quota for the other marked
 // pods. Of 40 pods, 20 units cover all, and 4 units cover the 20 that fill two nodes.
-func TestUnansweredPodsAreAllReleasedHoweverFewATurnWrites(t *testing.T) {
+func TestUnansweredPodsAreAllReleasedHoweverFewACycleWrites(t *testing.T) {
 	t.Parallel()
 	for left, marked := range map[core.Units]int{20: 40, 4: 20} {
 		for _, writes := range []int{1, minWrites, MostWrites} {
@@ -102,7 +102,7 @@ func TestUnansweredPodsAreAllReleasedHoweverFewATurnWrites(t *testing.T) {
 			m.advance(scaleup.ClaimWithin)
 			for range marked + 1 {
 				m.carryOutFirst(m.decide(), writes)
-				m.advance(TurnDebounce)
+				m.advance(CycleDebounce)
 			}
 			if released := 40 - len(m.held("web")); released != marked {
 				t.Errorf("%d units and %d writes a turn: %d pods are released, want the %d that were marked", left, writes, released, marked)
@@ -127,7 +127,7 @@ func TestPodsThatFollowAnUnansweredRequestWaitForQuota(t *testing.T) {
 // An autoscaler removes an empty node that no pod asks for.
 func TestMarksOutlastADipOfTheQuota(t *testing.T) {
 	t.Parallel()
-	m := scalingUp(100, 20, func(g *Group) { g.Room = &Room{Pods: 40, Coming: 40, PerNode: 10} })
+	m := scalingUp(100, 20, func(g *Group) { g.Capacity = &Capacity{Pods: 40, Coming: 40, PerNode: 10} })
 	m.decide()
 	m.observe(Event{Group: &Group{ID: "logs", Workload: "logs", Pool: "all", Images: []ImageUse{hubUse("logs")}}})
 	for i := range 20 {
@@ -144,7 +144,7 @@ func TestMarksOutlastADipOfTheQuota(t *testing.T) {
 	}
 }
 
-// The 5 pods of low priority on n0 make room for 5 of the 40. The others have no victim, and stay gated.
+// The 5 pods of low priority on n0 make capacity for 5 of the 40. The others have no victim, and stay gated.
 func TestOnlyPodsWithAVictimAreReleasedToPreempt(t *testing.T) {
 	t.Parallel()
 	m := scalingUp(100, 20, nil)
@@ -200,7 +200,7 @@ func TestPodsWithVictimsOnSeveralNodesPayForAPullEach(t *testing.T) {
 	}
 }
 
-// The scheduler binds a pod elsewhere if it sees room that Pace does not. The victim then stays, and must not draw the next pod.
+// The scheduler binds a pod elsewhere if it sees capacity that Pace does not. The victim then stays, and must not draw the next pod.
 func TestAVictimThatWasSparedDrawsNoFurtherPods(t *testing.T) {
 	t.Parallel()
 	m := scalingUp(100, 20, nil)
@@ -231,7 +231,7 @@ func TestPodsWithAZoneConstraintFillOneNodeOfEachZone(t *testing.T) {
 	m := scalingUp(100, 8, func(g *Group) {
 		g.Follow.EachZone = true
 		g.Follow.ZoneSkew = 1
-		g.Room = &Room{Pods: 40, Coming: 40, PerNode: 10}
+		g.Capacity = &Capacity{Pods: 40, Coming: 40, PerNode: 10}
 	})
 	first := m.addNode("a")
 	if d := m.decide(); len(d.Releases) > 0 || d.Holds[0].Reason != core.WaitingForNode {
@@ -258,14 +258,14 @@ func TestPodsWithAZoneConstraintFillOneNodeOfEachZone(t *testing.T) {
 }
 
 // The 40 pods of web need 20 places in zone a, so the new node there is not for api, whose pods are as old.
-func TestPodsThatWaitForAZoneKeepTheirRoomInTheOthers(t *testing.T) {
+func TestPodsThatWaitForAZoneKeepTheirCapacityInTheOthers(t *testing.T) {
 	t.Parallel()
-	room := &Room{Pods: 80, Coming: 70, PerNode: 10}
+	capacity := &Capacity{Pods: 80, Coming: 70, PerNode: 10}
 	m := scalingUp(100, 20, func(g *Group) {
 		g.Follow.ZoneSkew = 1
-		g.Room = room
+		g.Capacity = capacity
 	})
-	m.groupAs(Group{ID: "api", Workload: "api", Class: core.ClassRollout, Room: room, Follow: &Follow{MinNodes: 3, Nominate: true, NewNodes: true}}, 40)
+	m.groupAs(Group{ID: "api", Workload: "api", Class: core.ClassRollout, Capacity: capacity, Follow: &Follow{MinNodes: 3, Nominate: true, NewNodes: true}}, 40)
 	m.addNode("a")
 	if d := m.decide(); len(d.Releases) > 0 {
 		t.Errorf("%+v are released, want none", d.Releases)
@@ -278,7 +278,7 @@ func TestPodsKeepTheirQuotaWhileTheirNodeIsComing(t *testing.T) {
 	for requested, want := range map[int]core.Units{0: 0, 1: 10} {
 		m := followed(100, 20, 0, 0)
 		m.observe(Event{Pool: &Pool{ID: "all", Growth: &Growth{Counted: true, Requested: requested}}})
-		m.groupAs(Group{ID: "gpu", Workload: "gpu", Room: &Room{}}, 10)
+		m.groupAs(Group{ID: "gpu", Workload: "gpu", Capacity: &Capacity{}}, 10)
 		m.carryOut(m.decide())
 		for _, id := range m.phase(PodUnbound, every) {
 			m.pods[id].Phase = PodUnschedulable
@@ -294,7 +294,7 @@ func TestPodsKeepTheirQuotaWhileTheirNodeIsComing(t *testing.T) {
 // Until a node is seen it is taken to hold 10 pods. Each costs a pull of web and one of its DaemonSet, so 4 units pay for 2.
 func TestTheDaemonSetsOfAnEmptyPoolAreNotFree(t *testing.T) {
 	t.Parallel()
-	m := scalingUp(100, 4, func(g *Group) { g.Room = &Room{} })
+	m := scalingUp(100, 4, func(g *Group) { g.Capacity = &Capacity{} })
 	d := m.decide()
 	if marked := d.NodeRequests()["web"]; marked != 20 {
 		t.Errorf("%d pods are marked, want 20", marked)
@@ -340,31 +340,31 @@ func TestNoScaleUpIsReportedWhereNothingIsShort(t *testing.T) {
 	}
 }
 
-// The pods of web wait for a node in zone b. Zone a has room for all of api, which must share its one node.
-func TestPodsWithRoomDoNotWaitForTheNodeOfOthers(t *testing.T) {
+// The pods of web wait for a node in zone b. Zone a has capacity for all of api, which must share its one node.
+func TestPodsWithCapacityDoNotWaitForTheNodeOfOthers(t *testing.T) {
 	t.Parallel()
-	room := &Room{Pods: 90, Nodes: 2, Coming: 40, PerNode: 10}
+	capacity := &Capacity{Pods: 90, Nodes: 2, Coming: 40, PerNode: 10}
 	m := scalingUp(100, 20, func(g *Group) {
 		g.Follow.ZoneSkew = 1
-		g.Room = room
+		g.Capacity = capacity
 	})
 	m.spare("n0", 50)
 	m.advance(settlesWithin)
 	if d := m.decide(); len(d.ScaleUps) != 1 || d.ScaleUps[0].State != ScaleUpNodesComing {
 		t.Fatalf("the scale-ups are %+v, want that nodes are coming", d.ScaleUps)
 	}
-	m.groupAs(Group{ID: "api", Workload: "api", Class: core.ClassRollout, Room: room, Follow: &Follow{MinNodes: 3, Nominate: true, NewNodes: true}}, 3)
+	m.groupAs(Group{ID: "api", Workload: "api", Class: core.ClassRollout, Capacity: capacity, Follow: &Follow{MinNodes: 3, Nominate: true, NewNodes: true}}, 3)
 	if pods, _ := sentTo(m.decide(), "api"); pods["n0"] != 3 {
 		t.Errorf("the pods of api go to %v, want all three to n0", pods)
 	}
 }
 
 // A new node takes 10 pods.
-func TestOnlyManyReplacementsTurnTheGuardOff(t *testing.T) {
+func TestOnlyManyReplacementsCycleTheGuardOff(t *testing.T) {
 	t.Parallel()
 	for replacements, isGuarded := range map[int]bool{1: true, 11: false} {
 		m := scalingUp(100, 30, nil)
-		m.groupAs(Group{ID: "lost", Workload: "lost", Lane: LaneRepair, Room: &Room{PerNode: 10}}, 0)
+		m.groupAs(Group{ID: "lost", Workload: "lost", Lane: LaneRepair, Capacity: &Capacity{PerNode: 10}}, 0)
 		for i := range replacements {
 			m.observe(Event{Pod: &Pod{ID: core.PodID(fmt.Sprint("lost-", i)), Group: "lost", Phase: PodUnschedulable}})
 		}
@@ -384,7 +384,7 @@ func TestTheLastPlacesGoToReplacementsWhoseImagesAreThere(t *testing.T) {
 	for name, pods := range map[string]int{"single": 1, "web": 2} {
 		m.groupAs(Group{
 			ID: core.GroupID(name), Workload: name, Class: core.ClassRollout, Lane: LaneRepair,
-			Room: &Room{Pods: 2, Nodes: 1, PerNode: 10}, Follow: &Follow{MinNodes: 3, Nominate: true},
+			Capacity: &Capacity{Pods: 2, Nodes: 1, PerNode: 10}, Follow: &Follow{MinNodes: 3, Nominate: true},
 		}, pods)
 	}
 	m.probe()

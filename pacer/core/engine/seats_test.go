@@ -10,9 +10,9 @@ import (
 	"github.com/pullpace/pace/pacer/core"
 )
 
-// TestNodesWithRoomStayInOrder changes the room on nodes, and compares the index for each size of pods with a new
+// TestNodesWithCapacityStayInOrder changes the capacity on nodes, and compares the index for each size of pods with a new
 // one.
-func TestNodesWithRoomStayInOrder(t *testing.T) {
+func TestNodesWithCapacityStayInOrder(t *testing.T) {
 	t.Parallel()
 	sizes := []Size{{}, {MilliCPU: 500}, {MilliCPU: 200, Memory: 100}}
 	rapid.Check(t, func(t *rapid.T) {
@@ -47,7 +47,7 @@ func TestNodesWithRoomStayInOrder(t *testing.T) {
 
 func idsOf(e *Engine, size Size) []core.NodeID {
 	var out []core.NodeID
-	for n := range e.cluster.nodes.roomiest(e.cluster.nodesWithRoom("all", size), nil) {
+	for n := range e.cluster.nodes.emptiest(e.cluster.nodesWithCapacity("all", size), nil) {
 		out = append(out, n.ID)
 	}
 	return out

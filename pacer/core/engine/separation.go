@@ -35,7 +35,7 @@ func newSeparationIndex(groups []*group) *separationIndex {
 // isSeparated reports whether any rule relates the pods of a group to other pods.
 func (g *Group) isSeparated() bool { return len(g.Separations)+len(g.CountedAs) > 0 }
 
-// sentPod is a pod that a turn has given a node.
+// sentPod is a pod that a cycle has given a node.
 type sentPod struct {
 	group *group
 	node  *node
@@ -44,7 +44,7 @@ type sentPod struct {
 // neighbours is what other pods leave to the pods of one group.
 type neighbours struct {
 	counts []neighbourCount
-	sent   int // how many of the turn's sent pods are counted
+	sent   int // how many of the cycle's sent pods are counted
 }
 
 // neighbourCount counts the pods that one rule is about.
@@ -135,11 +135,11 @@ func (t topology) countBesideClosed(rule Separation) (count neighbourCount, isLi
 	return count, count.fewest < math.MaxInt
 }
 
-// roomUntilNodesOpen returns how many more pods of a group its spread constraints allow while some nodes are closed. The pods of other
-// revisions take no room, because they may leave.
+// capacityUntilNodesOpen returns how many more pods of a group its spread constraints allow while some nodes are closed. The pods of other
+// revisions take no capacity, because they may leave.
 //
 // Example: maxSkew is 1, and one of four nodes is cordoned and empty. Three pods fit, and the fourth stays Pending until it is uncordoned.
-func (t topology) roomUntilNodesOpen(g *group) int {
+func (t topology) capacityUntilNodesOpen(g *group) int {
 	least := math.MaxInt
 	for _, rule := range g.Separations {
 		all, isLimited := t.countBesideClosed(rule)
@@ -148,11 +148,11 @@ func (t topology) roomUntilNodesOpen(g *group) int {
 		}
 		own := t.count(rule, g.revision.groups, nil)
 		open := own.domainsOf(t.open)
-		room := 0
+		capacity := 0
 		for domain := range open.Each(open, nil) {
-			room += rule.Room(own.pods[domain], all.fewest)
+			capacity += rule.Capacity(own.pods[domain], all.fewest)
 		}
-		least = min(least, room)
+		least = min(least, capacity)
 	}
 	return least
 }
@@ -236,7 +236,7 @@ func (c *neighbourCount) domainOf(n *node) int {
 	return n.index
 }
 
-// catchUp counts the pods that the turn has sent to nodes since the last call.
+// catchUp counts the pods that the cycle has sent to nodes since the last call.
 func (b *neighbours) catchUp(sent []sentPod) {
 	for _, p := range sent[b.sent:] {
 		for i := range b.counts {
@@ -248,19 +248,19 @@ func (b *neighbours) catchUp(sent []sentPod) {
 	b.sent = len(sent)
 }
 
-// roomOn returns how many more pods the neighbours leave room for, on a node that has that many of the revision.
-func (b *neighbours) roomOn(n *node, own int) int {
-	room := math.MaxInt
+// capacityOn returns how many more pods the neighbours leave capacity for, on a node that has that many of the revision.
+func (b *neighbours) capacityOn(n *node, own int) int {
+	capacity := math.MaxInt
 	for i := range b.counts {
 		c := &b.counts[i]
 		switch pods := c.pods[c.domainOf(n)]; {
 		case c.rule.MaxSkew == 0, c.closedZone:
-			room = min(room, c.rule.Room(pods, c.fewest))
+			capacity = min(capacity, c.rule.Capacity(pods, c.fewest))
 		case !c.rule.Zones:
-			room = min(room, c.rule.Room(pods+own, c.fewest))
+			capacity = min(capacity, c.rule.Capacity(pods+own, c.fewest))
 		}
 	}
-	return room
+	return capacity
 }
 
 // inZones returns, by zone number, the pods of other revisions that count for a skew over zones. It is nil if there are none.

@@ -29,11 +29,11 @@ func (r Separation) SpreadsOverClosedNodes() bool { return r.MaxSkew > 0 && r.Co
 // CountsTerminating reports whether the rule counts a deleted pod until it has exited.
 func (r Separation) CountsTerminating() bool { return r.MaxSkew == 0 }
 
-// Room returns how many more pods the rule allows on a node or in a zone with that many counted pods. fewest is how many the emptiest
+// Capacity returns how many more pods the rule allows on a node or in a zone with that many counted pods. fewest is how many the emptiest
 // one has.
 //
 // Example: maxSkew is 2, the emptiest node has 1 pod, and this one has 2. It takes 1 more.
-func (r Separation) Room(pods, fewest int) int {
+func (r Separation) Capacity(pods, fewest int) int {
 	switch {
 	case r.MaxSkew > 0:
 		return max(0, fewest+r.MaxSkew-pods)

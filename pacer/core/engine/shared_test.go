@@ -38,7 +38,7 @@ func (m *machine) step(t *rapid.T, dice string, groups, nodes int) {
 }
 
 // TestCapsThatMakeTheLimitNeverOverspend lets two clusters spend one account at random. Neither sees the other's
-// reservations, and their readings may be minutes old. With caps that add up to the limit no pull may be refused.
+// reservations, and their probe results may be minutes old. With caps that add up to the limit no pull may be refused.
 func TestCapsThatMakeTheLimitNeverOverspend(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
@@ -72,7 +72,7 @@ func TestCapsThatMakeTheLimitNeverOverspend(t *testing.T) {
 
 // TestSmallFractionsOfBlindClustersNeverOverspend lets k clusters read one account in any order. Each uses 1/(2k+2)
 // of what remains, with a guard of k-1, and sends its pulls before it reads again. What the others have under way at
-// a reading is then always less than what a cluster leaves.
+// a probe result is then always less than what a cluster leaves.
 func TestSmallFractionsOfBlindClustersNeverOverspend(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
@@ -142,8 +142,8 @@ func TestWithoutSharesTwoClustersOverspend(t *testing.T) {
 			m.create("g0")
 		}
 		m.now = epoch.Add(10 * time.Second)
-		// The other's pulls are not there yet at this reading.
-		m.observe(Event{Reading: &Reading{Account: hub, Observation: quota.Observation{SentAt: m.now, Status: 200, Header: quota.Header{
+		// The other's pulls are not there yet at this probe result.
+		m.observe(Event{ProbeResult: &ProbeResult{Account: hub, Observation: quota.Observation{SentAt: m.now, Status: 200, Header: quota.Header{
 			Limit: 8, HasLimit: true, Remaining: 8, HasRemaining: true, Window: time.Minute}}}})
 		m.carryOut(m.decide())
 		for i, id := range m.phase(PodUnbound, every) {

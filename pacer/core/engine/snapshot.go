@@ -73,7 +73,7 @@ type accountState struct {
 	trialServed   bool      // the registry serves the pod that was tried last
 	trialServedAt time.Time // since when
 
-	// A turn finds these before it releases anything.
+	// A cycle finds these before it releases anything.
 	demand      quota.Demand
 	ofPods      supply.Demand // the part of it that is not for pre-pulls, which pods need not wait for
 	ofStarts    core.Units    // the part of ofPods that is for starts with imagePullPolicy Always
@@ -84,8 +84,8 @@ type accountState struct {
 	freeAtStart core.Units    // what the most urgent class may spend
 	allowances  []allowance   // what each class may spend, as far as it was asked
 
-	// These change as the turn releases pods.
-	used          core.Units    // what the turn gave away
+	// These change as the cycle releases pods.
+	used          core.Units    // what the cycle gave away
 	scattered     core.Units    // what of that is for pods that preempt on any node, which no plan foresaw
 	pullsToStart  int           // the pulls that pods without a node may begin, released ones included
 	startsToCome  int           // the same for the starts to which a measured rate applies
@@ -95,7 +95,7 @@ type accountState struct {
 	keptForZones  core.Units    // what pods need whose zones must stay even, and whose nodes were requested
 	blocked       bool          // a group waits for its units: those behind it must leave them
 	blockedByNode bool          // that group is held nodes
-	dripped       bool          // a pod was released without quota
+	forced        bool          // a pod was released without quota
 	trialGoes     bool          // the pod was released that the circuit breaker tries
 	fromPeers     int           // how many pulls other nodes will serve
 	peersProven   bool          // other nodes were seen to serve some
@@ -104,7 +104,7 @@ type accountState struct {
 
 	outlook quota.Outlook // of the ledger after all releases; set only if pods were held
 
-	// These grow as the turn explains its holds.
+	// These grow as the cycle explains its holds.
 	podsAhead  int         // how many of the pods looked at so far wait for it
 	unitsAhead core.Units  // what they may cost, with the pods that are still to come with them
 	forecast   quota.Range // when the last of them starts
@@ -214,7 +214,7 @@ func (s *snapshot) takeAccount(a *account, unbound accountEstimate) {
 	if state.trialServed {
 		state.breaker.Succeed(s.now)
 	}
-	state.breaker.Turn(s.now, a.headTells(s.now))
+	state.breaker.Cycle(s.now, a.headTells(s.now))
 	s.breakerOpen = s.breakerOpen || !state.breaker.Closed()
 	if state.usable && state.ledger.Limit() > 0 {
 		state.ceiling = state.ledger.Ceiling()
@@ -229,7 +229,7 @@ func (s *snapshot) takeAccount(a *account, unbound accountEstimate) {
 
 func (s *snapshot) takeRevision(r *revision) {
 	breaker := new(r.breaker)
-	breaker.Turn(s.now, false)
+	breaker.Cycle(s.now, false)
 	isForgotten := len(r.groups) == 0 && s.now.Sub(breaker.Since) >= rememberFor
 	if isOver := r.unproven && len(r.groups) > 0 && !r.rollsOut(); isForgotten || isOver {
 		breaker.Close(s.now)
@@ -258,7 +258,7 @@ func (s *snapshot) openBreakerOf(r *revision) *feedback.Breaker {
 	return nil
 }
 
-// allowed returns what a class could spend when the turn began.
+// allowed returns what a class could spend when the cycle began.
 func (s *snapshot) allowed(a *accountState, class core.Class) allowance {
 	for _, known := range a.allowances {
 		if known.class == class {
@@ -419,29 +419,29 @@ func (s *snapshot) takes(n *node, size Size) int {
 	return s.spareOn(n).Takes(size)
 }
 
-// roomOn returns how many more pods of a group fit on a node that has that many of its workload.
-func (s *snapshot) roomOn(g *group, n *node, pods int) int {
+// capacityOn returns how many more pods of a group fit on a node that has that many of its workload.
+func (s *snapshot) capacityOn(g *group, n *node, pods int) int {
 	return s.withinRules(g, n, pods, s.takes(n, g.Size))
 }
 
-// withinRules returns how much of some room on such a node the rules of all pods let those of a group use.
-func (s *snapshot) withinRules(g *group, n *node, pods, room int) int {
+// withinRules returns how much of some capacity on such a node the rules of all pods let those of a group use.
+func (s *snapshot) withinRules(g *group, n *node, pods, capacity int) int {
 	if g.keepsApart() {
-		room = min(room, 1-max(pods, g.revision.owner.siblingsOn(n)))
+		capacity = min(capacity, 1-max(pods, g.revision.owner.siblingsOn(n)))
 	}
 	if g.Follow != nil && g.Follow.PerNode > 0 {
-		room = min(room, g.Follow.PerNode-pods)
+		capacity = min(capacity, g.Follow.PerNode-pods)
 	}
-	if room > 0 && g.isSeparated() {
-		room = min(room, s.neighboursOf(g).roomOn(n, pods))
+	if capacity > 0 && g.isSeparated() {
+		capacity = min(capacity, s.neighboursOf(g).capacityOn(n, pods))
 	}
-	return room
+	return capacity
 }
 
-// zonesWithRoom returns the numbers of the zones in which one more pod of a group fits, without some nodes.
-func (s *snapshot) zonesWithRoom(g *group, except bitset.Set) (zones bitset.Set) {
-	withRoom := s.cluster.nodesWithRoom(g.Pool, g.Size).all
-	for n := range s.cluster.nodes.eachOf(withRoom, withRoom, except) {
+// zonesWithCapacity returns the numbers of the zones in which one more pod of a group fits, without some nodes.
+func (s *snapshot) zonesWithCapacity(g *group, except bitset.Set) (zones bitset.Set) {
+	withCapacity := s.cluster.nodesWithCapacity(g.Pool, g.Size).all
+	for n := range s.cluster.nodes.eachOf(withCapacity, withCapacity, except) {
 		if !zones.Has(n.zoneNumber) && s.takes(n, g.Size) > 0 {
 			zones.Add(n.zoneNumber)
 		}
@@ -449,13 +449,13 @@ func (s *snapshot) zonesWithRoom(g *group, except bitset.Set) (zones bitset.Set)
 	return zones
 }
 
-// hasZoneWithLessRoom reports whether some zone takes pods of a group, but fewer than that many.
-func (s *snapshot) hasZoneWithLessRoom(g *group, pods int) bool {
-	room := make([]int, len(s.cluster.nodes.zoneNumbers))
-	for n := range s.cluster.nodes.each(s.cluster.nodesWithRoom(g.Pool, g.Size).all) {
-		if room[n.zoneNumber] < pods && s.usable(n) {
-			room[n.zoneNumber] += min(s.takes(n, g.Size), pods)
+// hasZoneWithLessCapacity reports whether some zone takes pods of a group, but fewer than that many.
+func (s *snapshot) hasZoneWithLessCapacity(g *group, pods int) bool {
+	capacity := make([]int, len(s.cluster.nodes.zoneNumbers))
+	for n := range s.cluster.nodes.each(s.cluster.nodesWithCapacity(g.Pool, g.Size).all) {
+		if capacity[n.zoneNumber] < pods && s.usable(n) {
+			capacity[n.zoneNumber] += min(s.takes(n, g.Size), pods)
 		}
 	}
-	return slices.ContainsFunc(room, func(places int) bool { return places > 0 && places < pods })
+	return slices.ContainsFunc(capacity, func(places int) bool { return places > 0 && places < pods })
 }

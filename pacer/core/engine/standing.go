@@ -9,12 +9,12 @@ import (
 	"github.com/pullpace/pace/pacer/core/quota"
 )
 
-// A shortage lasts for hours, and before most turns nothing has happened but that kubelets were throttled again. So a decision that
+// A shortage lasts for hours, and before most cycles nothing has happened but that kubelets were throttled again. So a decision that
 // releases and evicts no pod stands, as an unschedulable pod stays in the queue of kube-scheduler, until one of these comes:
 //
 //	a change     an event changes a pod, a group, a node, a pool or a setting; see [Engine.apply]
 //	an offer     an account offers something else, for example a unit of quota; see [offer]
-//	a deadline   a time that a rule has named with [turn.wakeAt] or [turn.expireAt]
+//	a deadline   a time that a rule has named with [cycle.wakeAt] or [cycle.expireAt]
 //
 // A repeated probe result or failure is no change. It matters only through the offer of its account.
 
@@ -49,7 +49,7 @@ type offer struct {
 	heads quota.HeadOutlook
 
 	stops        bool // its circuit breaker lets no pod start
-	drips        bool // a pod that cannot wait may start without quota
+	mayForce     bool // a pod that cannot wait may start without quota
 	needsTrying  bool
 	hopeless     bool
 	unlimited    bool
@@ -58,16 +58,16 @@ type offer struct {
 	hasFreePulls bool
 }
 
-// begin notes what the decision of a turn waits for, if it stands at all.
-func (s *standingDecision) begin(t *turn, b *breakers) {
+// begin notes what the decision of a cycle waits for, if it stands at all.
+func (s *standingDecision) begin(cy *cycle, b *breakers) {
 	*s = standingDecision{queues: s.queues[:0]}
-	until := quota.Earlier(t.now.Add(standsFor), t.firstDeadline())
-	if t.decision.acts() || !until.After(t.now) || dependsOnEachAttempt(t, b) {
+	until := quota.Earlier(cy.now.Add(standsFor), cy.firstDeadline())
+	if cy.decision.acts() || !until.After(cy.now) || dependsOnEachAttempt(cy, b) {
 		return
 	}
 	s.until = until
-	for i := range t.snapshot.accounts {
-		a := &t.snapshot.accounts[i]
+	for i := range cy.snapshot.accounts {
+		a := &cy.snapshot.accounts[i]
 		s.queues = append(s.queues, accountQueue{
 			awaited:   a.awaited,
 			pods:      a.podsAhead,
@@ -76,29 +76,29 @@ func (s *standingDecision) begin(t *turn, b *breakers) {
 			ofPods:    a.ofPods,
 			forecast:  a.forecast,
 			asksHeads: a.headsKnown,
-			offer:     t.offerOf(a, a.headsKnown),
+			offer:     cy.offerOf(a, a.headsKnown),
 			wait:      a.waitOfPods(),
 		})
 	}
 }
 
 // resume puts the queues before the accounts of a new snapshot. It returns false if an account offers something else.
-func (s *standingDecision) resume(t *turn, b *breakers) bool {
-	if dependsOnEachAttempt(t, b) {
+func (s *standingDecision) resume(cy *cycle, b *breakers) bool {
+	if dependsOnEachAttempt(cy, b) {
 		return false
 	}
 	for i := range s.queues {
 		q := &s.queues[i]
-		a := &t.snapshot.accounts[i]
+		a := &cy.snapshot.accounts[i]
 		a.awaited = q.awaited
 		a.podsAhead = q.pods
 		a.prePullsInWaves = q.inWaves
 		a.demand = q.demand
 		a.ofPods = q.ofPods
 		a.forecast = q.forecast
-		a.noteWaiting(t.now)
-		a.ledger.Watch(t.now, a.demand.Held)
-		if t.offerOf(a, q.asksHeads) != q.offer || waitMatters(q.wait, a.waitOfPods()) {
+		a.noteWaiting(cy.now)
+		a.ledger.Watch(cy.now, a.demand.Held)
+		if cy.offerOf(a, q.asksHeads) != q.offer || waitMatters(q.wait, a.waitOfPods()) {
 			return false
 		}
 	}
@@ -106,9 +106,9 @@ func (s *standingDecision) resume(t *turn, b *breakers) bool {
 }
 
 // dependsOnEachAttempt reports whether a revision or a node fails, or pulls have stalled.
-func dependsOnEachAttempt(t *turn, b *breakers) bool {
-	for i := range t.snapshot.accounts {
-		if a := &t.snapshot.accounts[i]; a.stalled || a.account.stalls(t.now) {
+func dependsOnEachAttempt(cy *cycle, b *breakers) bool {
+	for i := range cy.snapshot.accounts {
+		if a := &cy.snapshot.accounts[i]; a.stalled || a.account.stalls(cy.now) {
 			return true
 		}
 	}
@@ -126,23 +126,23 @@ func (a *accountState) waitOfPods() time.Duration {
 	return min(a.supply.Wait(a.ofPods), placement.WorthAnyPacking)
 }
 
-// offerOf returns what an account offers in a turn that has released no pod.
-func (t *turn) offerOf(a *accountState, withHeads bool) offer {
+// offerOf returns what an account offers in a cycle that has released no pod.
+func (cy *cycle) offerOf(a *accountState, withHeads bool) offer {
 	o := offer{
-		units:        max(0, a.ledger.Available(t.now, core.ClassNodeCritical, a.demand)),
-		spare:        max(0, a.ledger.Available(t.now, core.ClassCI, a.demand)),
+		units:        max(0, a.ledger.Available(cy.now, core.ClassNodeCritical, a.demand)),
+		spare:        max(0, a.ledger.Available(cy.now, core.ClassCI, a.demand)),
 		state:        a.supply.State,
-		stops:        t.accountStops(a.account),
-		drips:        t.mayDrip(a, 1),
+		stops:        cy.accountStops(a.account),
+		mayForce:     cy.mayForceRelease(a, 1),
 		needsTrying:  a.needsTrying(),
 		hopeless:     a.ledger.Hopeless(),
 		unlimited:    a.unlimited,
-		unknown:      !a.usable && !a.ledger.Refused(t.now),
+		unknown:      !a.usable && !a.ledger.Refused(cy.now),
 		empty:        a.supply.LacksNow(1),
 		hasFreePulls: a.hasFreePulls,
 	}
 	if withHeads {
-		o.heads = t.snapshot.headOutlook(a)
+		o.heads = cy.snapshot.headOutlook(a)
 		o.heads.Soon = max(0, o.heads.Soon)
 		o.heads.Finally = max(0, o.heads.Finally)
 	}

@@ -29,7 +29,7 @@ func TestARepeated429KeepsItsRetryAfter(t *testing.T) {
 }
 
 // Each pod in back-off adds 100 µs, within the bounds of 50 and 500 ms.
-func TestTurnsComeLessOftenInAStormOf429s(t *testing.T) {
+func TestCyclesComeLessOftenInAStormOf429s(t *testing.T) {
 	t.Parallel()
 	for pods, want := range map[int]time.Duration{500: 50 * time.Millisecond, 1000: 100 * time.Millisecond, 6000: 500 * time.Millisecond} {
 		m := followed(100, 0, 200, 30)

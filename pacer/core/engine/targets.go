@@ -32,11 +32,11 @@ func (c *cluster) packingOf(g *group) placement.Packing {
 
 // targets describes the nodes of a snapshot to package placement, for the pods of one group.
 type targets struct {
-	snapshot *snapshot
-	group    *group
-	plan     placement.Plan
-	withRoom *spareIndex
-	warm     warmNodes
+	snapshot     *snapshot
+	group        *group
+	plan         placement.Plan
+	withCapacity *spareIndex
+	warm         warmNodes
 	// cold are the roomiest nodes that would have to pull, as far as they were needed. listed has these, the warm nodes, and
 	// those that must not begin a pull.
 	cold      []placement.Node
@@ -53,13 +53,13 @@ type targets struct {
 func (x *targets) find(s *snapshot, g *group, pods int, throttled bitset.Set) {
 	c := s.cluster
 	*x = targets{
-		snapshot: s,
-		group:    g,
-		withRoom: c.nodesWithRoom(g.Pool, g.Size),
-		fewest:   -1,
-		cold:     x.cold[:0],
-		listed:   c.nodesHavingImages(x.listed[:0], g, c.uses(g), true),
-		plan:     placement.Plan{ToPlace: pods, Warm: x.plan.Warm[:0], ColdRoom: x.plan.ColdRoom[:0], PodsInZone: make([]int, len(c.nodes.zoneNumbers))},
+		snapshot:     s,
+		group:        g,
+		withCapacity: c.nodesWithCapacity(g.Pool, g.Size),
+		fewest:       -1,
+		cold:         x.cold[:0],
+		listed:       c.nodesHavingImages(x.listed[:0], g, c.uses(g), true),
+		plan:         placement.Plan{ToPlace: pods, Warm: x.plan.Warm[:0], ColdCapacity: x.plan.ColdCapacity[:0], PodsInZone: make([]int, len(c.nodes.zoneNumbers))},
 	}
 	packing := c.packingOf(g)
 	x.mostPerNode = packing.MostPerNode()
@@ -67,7 +67,7 @@ func (x *targets) find(s *snapshot, g *group, pods int, throttled bitset.Set) {
 		x.mostPerNode = max(x.mostPerNode, placement.PerNode(packing.Pods, len(pool.Nodes)))
 	}
 	// A pod that has just lost its node should not lose the next one too.
-	avoidsLeaving := g.Lane == LaneRepair && s.hasSuccessor(x.withRoom.all)
+	avoidsLeaving := g.Lane == LaneRepair && s.hasSuccessor(x.withCapacity.all)
 	used := x.countPlaced(avoidsLeaving)
 	for n := range g.inbound {
 		x.listed.Add(n.index) // the pods on their way will pull there
@@ -77,17 +77,17 @@ func (x *targets) find(s *snapshot, g *group, pods int, throttled bitset.Set) {
 	failing.AddAll(throttled)
 	foreign := c.foreignCopies(g)
 	failing.AddAll(foreign)
-	x.warm = newWarmNodes(x.listed.And(x.withRoom.all).Without(failing), used, x.plan.Placed)
+	x.warm = newWarmNodes(x.listed.And(x.withCapacity.all).Without(failing), used, x.plan.Placed)
 	x.warm.discouraged = discouraged
 	x.warm.avoidsLeaving = avoidsLeaving
 	x.listWarm()
 	x.listed.AddAll(throttled)
 	x.listed.AddAll(discouraged)
 	x.listed.AddAll(foreign)
-	x.findColdRoom(pods)
+	x.findColdCapacity(pods)
 	if g.Follow.EachZone {
 		var zones bitset.Set
-		for n := range c.nodes.each(x.withRoom.all) {
+		for n := range c.nodes.each(x.withCapacity.all) {
 			zones.Add(n.zoneNumber)
 		}
 		x.plan.EvenZones = slices.Collect(zones.Each(zones, nil))
@@ -123,25 +123,25 @@ func (x *targets) listAllWarm() {
 	}
 }
 
-// findColdRoom notes the room on the roomiest nodes that would have to pull, on one node for each pod at most. Nodes beyond the sample
+// findColdCapacity notes the capacity on the roomiest nodes that would have to pull, on one node for each pod at most. Nodes beyond the sample
 // are taken to be like its last.
-func (x *targets) findColdRoom(pods int) {
+func (x *targets) findColdCapacity(pods int) {
 	s := x.snapshot
-	rooms := x.plan.ColdRoom
-	for n := range s.cluster.nodes.roomiest(x.withRoom, x.listed) {
-		if len(rooms) == min(pods, mostDescribed) {
+	capacities := x.plan.ColdCapacity
+	for n := range s.cluster.nodes.emptiest(x.withCapacity, x.listed) {
+		if len(capacities) == min(pods, mostDescribed) {
 			break
 		}
-		if room := s.roomOn(x.group, n, 0); room > 0 {
-			rooms = append(rooms, room)
+		if capacity := s.capacityOn(x.group, n, 0); capacity > 0 {
+			capacities = append(capacities, capacity)
 		}
 	}
-	if len(rooms) == mostDescribed {
-		for range min(pods, x.withRoom.all.Count(x.withRoom.all, x.listed)) - mostDescribed {
-			rooms = append(rooms, rooms[mostDescribed-1])
+	if len(capacities) == mostDescribed {
+		for range min(pods, x.withCapacity.all.Count(x.withCapacity.all, x.listed)) - mostDescribed {
+			capacities = append(capacities, capacities[mostDescribed-1])
 		}
 	}
-	x.plan.ColdRoom = rooms
+	x.plan.ColdCapacity = capacities
 }
 
 // expectNodes plans for pods that get new nodes. The scheduler counts full zones too, so these must get a node before the pods
@@ -153,8 +153,8 @@ func (x *targets) expectNodes(minNodes int) {
 		x.plan.ZoneSkew = g.Follow.ZoneSkew
 		x.plan.FewestBound = x.fewestBound()
 	}
-	room := g.podsPerNewNode()
-	x.plan.ExpectNodes(min(room, cmp.Or(g.Follow.PerNode, room)), minNodes)
+	capacity := g.podsPerNewNode()
+	x.plan.ExpectNodes(min(capacity, cmp.Or(g.Follow.PerNode, capacity)), minNodes)
 }
 
 // fewestBound returns how many pods are bound in the even zone that has the fewest.
@@ -172,7 +172,7 @@ func (x *targets) fewestBound() int {
 	return fewest
 }
 
-// addVictims adds the nodes on which the pods have room once the scheduler has preempted others. victims is what those request.
+// addVictims adds the nodes on which the pods have capacity once the scheduler has preempted others. victims is what those request.
 func (x *targets) addVictims(victims map[*node]Spare) {
 	s := x.snapshot
 	x.listAllWarm()
@@ -183,7 +183,7 @@ func (x *targets) addVictims(victims map[*node]Spare) {
 	for _, n := range slices.SortedFunc(maps.Keys(victims), func(a, b *node) int { return a.index - b.index }) {
 		isListed := func(target placement.Node) bool { return target.Index == n.index }
 		if i := slices.IndexFunc(x.plan.Warm, isListed); i >= 0 {
-			x.plan.Warm[i].Room = x.roomOn(n, x.plan.Warm[i].Pods)
+			x.plan.Warm[i].Capacity = x.capacityOn(n, x.plan.Warm[i].Pods)
 			continue
 		}
 		x.cold = slices.DeleteFunc(x.cold, isListed)
@@ -197,12 +197,12 @@ func (x *targets) addVictims(victims map[*node]Spare) {
 	}
 }
 
-// roomOn returns how many more pods of the group fit on a node that has that many of its workload.
-func (x *targets) roomOn(n *node, pods int) int {
+// capacityOn returns how many more pods of the group fit on a node that has that many of its workload.
+func (x *targets) capacityOn(n *node, pods int) int {
 	if freed, preempts := x.victims[n]; preempts {
 		return x.snapshot.withinRules(x.group, n, pods, x.snapshot.spareOn(n).Plus(freed, 1).Takes(x.group.Size))
 	}
-	return x.snapshot.roomOn(x.group, n, pods)
+	return x.snapshot.capacityOn(x.group, n, pods)
 }
 
 // countPlaced finds the pods of the revision that have a node or are on their way to one, and returns those nodes.
@@ -240,7 +240,7 @@ func (x *targets) countPlaced(avoidsLeaving bool) (used bitset.Set) {
 func (x *targets) describe(n *node) placement.Node {
 	s := x.snapshot
 	target := placement.Node{Index: n.index, Zone: n.zoneNumber, Pods: x.group.revision.podsOn(n), Leaving: s.leaves(n)}
-	target.Room = x.roomOn(n, target.Pods)
+	target.Capacity = x.capacityOn(n, target.Pods)
 	uses := s.cluster.uses(x.group)
 	for i := range uses {
 		if uses[i].paced && !uses[i].presentOn(n) {
@@ -261,7 +261,7 @@ func (x *targets) addWarm(n *node, lastResort bool) {
 		target.Throttled = s.pullsWithoutQuota(x.group, n)
 	}
 	// A repair cannot wait, and had better share a throttled pull than begin another.
-	if target.Room > 0 && (!target.Throttled || x.group.Lane == LaneRepair) {
+	if target.Capacity > 0 && (!target.Throttled || x.group.Lane == LaneRepair) {
 		x.plan.Warm = append(x.plan.Warm, target)
 	}
 }
@@ -270,7 +270,7 @@ func (x *targets) addWarm(n *node, lastResort bool) {
 func (x *targets) listCold(more int) bool {
 	s := x.snapshot
 	before := len(x.cold)
-	for n := range s.cluster.nodes.roomiest(x.withRoom, x.listed) {
+	for n := range s.cluster.nodes.emptiest(x.withCapacity, x.listed) {
 		if len(x.cold) >= before+more {
 			break
 		}
@@ -282,7 +282,7 @@ func (x *targets) listCold(more int) bool {
 func (x *targets) addCold(n *node) {
 	s := x.snapshot
 	x.listed.Add(n.index)
-	if target := x.describe(n); target.Room > 0 && s.usable(n) {
+	if target := x.describe(n); target.Capacity > 0 && s.usable(n) {
 		target.PullingSince = stamp.Never
 		target.MissingImages += s.cluster.privateCopiesOn(x.group, n)
 		// Replacements go to the emptiest node, as the scheduler would send them. That is the newest, which is lost last.
@@ -320,15 +320,15 @@ func (x *targets) fewestOnANode() int {
 	x.fewest = math.MaxInt
 	var planned bitset.Set
 	consider := func(target *placement.Node) {
-		if target.Pods < x.fewest && x.plan.KeepsZonesEven(target) && x.roomOn(x.node(target), target.Pods) > 0 {
+		if target.Pods < x.fewest && x.plan.KeepsZonesEven(target) && x.capacityOn(x.node(target), target.Pods) > 0 {
 			x.fewest = target.Pods
 		}
 	}
-	for i := range x.plan.Warm { // only the plan counts the pods of this turn
+	for i := range x.plan.Warm { // only the plan counts the pods of this cycle
 		planned.Add(x.plan.Warm[i].Index)
 		consider(&x.plan.Warm[i])
 	}
-	for n := range s.cluster.nodes.eachOf(x.withRoom.all, x.withRoom.all, planned) {
+	for n := range s.cluster.nodes.eachOf(x.withCapacity.all, x.withCapacity.all, planned) {
 		if x.fewest == 0 {
 			break
 		}
@@ -341,7 +341,7 @@ func (x *targets) fewestOnANode() int {
 
 // chooseCold returns a node to pull the images to, or nil.
 func (x *targets) chooseCold(filters ...placement.Filter) *placement.Node {
-	x.cold = slices.DeleteFunc(x.cold, func(n placement.Node) bool { return n.Room <= 0 })
+	x.cold = slices.DeleteFunc(x.cold, func(n placement.Node) bool { return n.Capacity <= 0 })
 	x.listCold(placement.MaxCompared - len(x.cold))
 	for {
 		if best := x.choose(x.cold, filters...); best != nil || !x.listCold(placement.MaxCompared) {
@@ -350,18 +350,18 @@ func (x *targets) chooseCold(filters ...placement.Filter) *placement.Node {
 	}
 }
 
-// choose asks again if other groups have taken room on the best node since it was described.
+// choose asks again if other groups have taken capacity on the best node since it was described.
 func (x *targets) choose(nodes []placement.Node, filters ...placement.Filter) *placement.Node {
 	for {
 		best := x.plan.Choose(nodes, filters...)
 		if best == nil {
 			return nil
 		}
-		taken := best.Room - x.roomOn(x.node(best), best.Pods)
+		taken := best.Capacity - x.capacityOn(x.node(best), best.Pods)
 		if taken <= 0 {
 			return best
 		}
-		best.Room -= taken
+		best.Capacity -= taken
 		best.Busy += taken
 	}
 }
@@ -383,7 +383,7 @@ func (x *targets) preferredNodes() []core.NodeID {
 		return x.preferred
 	}
 	for i := 0; i < len(x.plan.Warm) && len(x.preferred) < maxPreferred; i++ {
-		if n := &x.plan.Warm[i]; (!n.LastResort || n.Pods > 0) && n.Pods < x.mostPerNode && (n.Room > 0 || len(x.plan.Warm)-i <= maxPreferred) {
+		if n := &x.plan.Warm[i]; (!n.LastResort || n.Pods > 0) && n.Pods < x.mostPerNode && (n.Capacity > 0 || len(x.plan.Warm)-i <= maxPreferred) {
 			x.preferred = append(x.preferred, x.node(n).ID)
 		}
 	}
@@ -412,5 +412,5 @@ func (x *targets) awayFrom(from *node) placement.Filter {
 
 // hasCachedPlace reports whether any node has the images of a group and capacity. That is cheaper to find out than which.
 func (s *snapshot) hasCachedPlace(g *group) bool {
-	return s.nodesWithImages(nil, g, false).CountUpTo(1, s.cluster.nodesWithRoom(g.Pool, g.Size).all, s.cluster.foreignCopies(g)) > 0
+	return s.nodesWithImages(nil, g, false).CountUpTo(1, s.cluster.nodesWithCapacity(g.Pool, g.Size).all, s.cluster.foreignCopies(g)) > 0
 }

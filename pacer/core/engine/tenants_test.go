@@ -21,7 +21,7 @@ func TestARetryAfterForUnknownCredentialsStopsNoOtherTenant(t *testing.T) {
 	e.Observe(now, Event{Pool: &Pool{ID: "all", Nodes: nodes}})
 	for range 5 {
 		now = now.Add(time.Minute)
-		e.Observe(now, Event{Reading: &Reading{Account: hub, Observation: quota.Observation{SentAt: now, Status: 200}}})
+		e.Observe(now, Event{ProbeResult: &ProbeResult{Account: hub, Observation: quota.Observation{SentAt: now, Status: 200}}})
 	}
 	group := func(name, namespace, login string) *Group {
 		images := []ImageUse{{Image: core.Image("hub/" + name), Accounts: []core.AccountID{hub}}}

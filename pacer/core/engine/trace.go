@@ -120,14 +120,14 @@ func (e *Engine) call(r Record) *Decision {
 // Checked is how the decisions of a trace compare with those of a replay.
 type Checked struct {
 	Calls     int
-	Restarts  int              // how many whole worlds were taken in
-	Decisions int              // how many had a recorded answer
-	Readings  []CheckedReading // the readings that state a limit, in order
-	First     *Difference      // the first decision that differs; nil: all are the same, byte for byte
+	Restarts  int            // how many whole worlds were taken in
+	Decisions int            // how many had a recorded answer
+	Readings  []CheckedProbe // the probe results that state a limit, in order
+	First     *Difference    // the first decision that differs; nil: all are the same, byte for byte
 }
 
-// CheckedReading is a reading, and what the ledger knew of its own charges then.
-type CheckedReading struct {
+// CheckedProbe is a probe result, and what the ledger knew of its own charges then.
+type CheckedProbe struct {
 	Account core.AccountID
 	quota.Observation
 	Spent core.Units // all charges seen so far
@@ -161,11 +161,11 @@ func Check(records []Record) (Checked, error) {
 			c.Restarts++
 		}
 		d := e.call(r)
-		if r.Event != nil && r.Event.Reading != nil {
-			reading := r.Event.Reading
+		if r.Event != nil && r.Event.ProbeResult != nil {
+			reading := r.Event.ProbeResult
 			if a := e.cluster.accounts[reading.Account]; a != nil && reading.Header.HasLimit && reading.Header.HasRemaining {
 				spent, open := a.ledger.Spent()
-				c.Readings = append(c.Readings, CheckedReading{Account: reading.Account, Observation: reading.Observation, Spent: spent, Open: open})
+				c.Readings = append(c.Readings, CheckedProbe{Account: reading.Account, Observation: reading.Observation, Spent: spent, Open: open})
 			}
 		}
 		if d == nil || r.Decision == nil {

@@ -11,8 +11,8 @@ import (
 	"github.com/pullpace/pace/pacer/core/quota"
 )
 
-// TestAPullThatNobodySawIsSetAsideStill releases a pod and takes a reading. After a slow turn it sees at once that a
-// node came, lists the image, and has the pod past its pull. The reading does not contain that pull, so its unit must
+// TestAPullThatNobodySawIsSetAsideStill releases a pod and takes a probe result. After a slow cycle it sees at once that a
+// node came, lists the image, and has the pod past its pull. The probe result does not contain that pull, so its unit must
 // stay reserved until the next one. Images that the node had before the release cost nothing.
 func TestAPullThatNobodySawIsSetAsideStill(t *testing.T) {
 	t.Parallel()
@@ -67,7 +67,7 @@ func TestAPullThatNobodySawIsSetAsideStill(t *testing.T) {
 	}
 }
 
-// A released pod is bound, pulls and is deleted during one slow turn, so only its deletion is seen.
+// A released pod is bound, pulls and is deleted during one slow cycle, so only its deletion is seen.
 func TestAPodThatIsGoneUnseenMayHavePulled(t *testing.T) {
 	t.Parallel()
 	for phase, want := range map[PodPhase]core.Units{PodUnbound: 1, PodUnschedulable: 0} {
@@ -92,7 +92,7 @@ func TestAPodThatIsGoneUnseenMayHavePulled(t *testing.T) {
 }
 
 // Nodes have the image by now, and no pod was seen there: nodes and pods are watched apart. The units stay reserved
-// until a reading contains the pulls, or until the pods are seen.
+// until a probe result contains the pulls, or until the pods are seen.
 func TestWhatMadeANodeWarmIsSetAsideStill(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {
@@ -137,12 +137,12 @@ func TestWhatMadeANodeWarmIsSetAsideStill(t *testing.T) {
 	}
 }
 
-// A requested node is first seen with all images that it was to pull. Their units stay reserved until a reading
+// A requested node is first seen with all images that it was to pull. Their units stay reserved until a probe result
 // contains these pulls. If no pod has started from the images, the node came with them.
 func TestABundleThatNobodySawBeingPulled(t *testing.T) {
 	t.Parallel()
 	for phases, want := range map[PodPhase]core.Units{PodPulled: 2, PodBound: 0} {
-		m := growing(2, &Growth{}, &Room{Pods: 20, Nodes: 2})
+		m := growing(2, &Growth{}, &Capacity{Pods: 20, Nodes: 2})
 		m.observe(Event{Group: &Group{ID: "nodes", Workload: "NodePool/general", Class: core.ClassNodeCritical, Pinned: true, Pool: "all", Images: []ImageUse{hubUse("agent"), hubUse("side")}}})
 		m.observe(Event{Node: &Node{ID: "claim", Coming: true}})
 		m.observe(Event{Pod: &Pod{ID: "claim", Group: "nodes", Phase: PodBound, Node: "claim", Created: m.now}})

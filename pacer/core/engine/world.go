@@ -90,7 +90,7 @@ func (e *Engine) Replace(now time.Time, w World) {
 		a.ledger.Reopened(now)
 		a.ledger.Distrust(now)
 		for _, p := range e.unlisted(a) {
-			c.nodes.believe(p.Time, c.nodes.find(p.Node), p.Image)
+			c.nodes.assumeImage(p.Time, c.nodes.find(p.Node), p.Image)
 		}
 	}
 }
@@ -192,8 +192,8 @@ func (e *Engine) Fork(now time.Time, w World) *Engine {
 			trial:        a.trial,
 			learner:      a.learner.Clone(),
 			startRate:    a.startRate.Clone(),
-			lastDrip:     a.lastDrip,
-			nextDrip:     a.nextDrip,
+			lastForcedAt: a.lastForcedAt,
+			nextForcedAt: a.nextForcedAt,
 			excused:      maps.Clone(a.excused),
 			excusedUntil: a.excusedUntil,
 		})
@@ -209,10 +209,10 @@ func (e *Engine) Fork(now time.Time, w World) *Engine {
 	return f
 }
 
-// Readings tells what the last reading of an account contains: the pulls that are older than it by Lag, and no older
+// Readings tells what the last probe result of an account contains: the pulls that are older than it by Lag, and no older
 // than Window.
 type Readings struct {
-	SentAt      time.Time // when the last reading with a limit was sent; zero: there was none
+	SentAt      time.Time // when the last probe result with a limit was sent; zero: there was none
 	Lag, Window time.Duration
 }
 

@@ -48,7 +48,7 @@ type Breaker struct {
 // Wait says how long a breaker stays open at least.
 type Wait struct {
 	Told time.Duration // what the registry asked for
-	// Readable: a reading will tell when there are units again. So after the first 429 there is no back-off.
+	// Readable: a probe result will tell when there are units again. So after the first 429 there is no back-off.
 	Readable bool
 	// Base and Max bound the back-off. Lot, from 0 to 1, draws from it.
 	Base, Max time.Duration
@@ -104,7 +104,7 @@ func (w Wait) backoff(failedTries int) time.Duration {
 }
 
 // Heard takes in the answer to a HEAD. empty: it says that nothing is left of the limit. That explains a 429, so
-// there is no need for a back-off: a reading with units is enough.
+// there is no need for a back-off: a probe result with units is enough.
 func (b *Breaker) Heard(sent time.Time, good, empty bool) {
 	if b.Closed() || !sent.After(b.failedAt) {
 		return
@@ -122,12 +122,12 @@ func (b *Breaker) Heard(sent time.Time, good, empty bool) {
 	}
 }
 
-// Turn lets time pass. A paused breaker begins to try when its back-off is over and a HEAD was answered since the
+// Cycle lets time pass. A paused breaker begins to try when its back-off is over and a HEAD was answered since the
 // last failure. headsSent is false if there is no registry that we can ask; then the back-off is enough.
 //
 // A breaker that has tried for ten minutes without a failure closes. Perhaps nobody wants to pull, and a kubelet that
 // does asks again after five minutes at most.
-func (b *Breaker) Turn(now time.Time, headsSent bool) {
+func (b *Breaker) Cycle(now time.Time, headsSent bool) {
 	if b.Passed >= okAfter && !now.Before(b.notBefore) {
 		b.Close(now)
 	}
@@ -209,7 +209,7 @@ func (b *Breaker) Restore(now time.Time, k Kept) {
 	}
 }
 
-// Explain notes that nothing was left when pulls were refused. After a restart the last reading tells that.
+// Explain notes that nothing was left when pulls were refused. After a restart the last probe result tells that.
 func (b *Breaker) Explain() { b.explained = !b.Closed() && b.Cause.Class == Throttled }
 
 // State says what a Breaker lets pass. People read these words; metrics say closed, open and half-open.
@@ -300,7 +300,7 @@ type Kept struct {
 	State State `json:"state"`
 	Cause Cause `json:"cause,omitzero"`
 	// Since is when it came into this state. Zero: it never was in another. Until is when one pod may try at the
-	// earliest. Zero: as soon as a reading shows units.
+	// earliest. Zero: as soon as a probe result shows units.
 	Since time.Time `json:"since,omitzero"`
 	Until time.Time `json:"until,omitzero"`
 	// Opened counts how often it has opened, Failed the tries in a row that failed, Passed the pulls in a row that

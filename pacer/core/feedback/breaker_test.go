@@ -18,7 +18,7 @@ func TestBreaker(t *testing.T) {
 	told := readable
 	told.Told = 2 * time.Minute
 	clock := func(d time.Duration) time.Time { return start.Add(d) }
-	// A step happens so long after the start. Then the breaker takes a turn, with a registry that can be asked.
+	// A step happens so long after the start. Then the breaker runs a cycle, with a registry that can be asked.
 	type step struct {
 		after time.Duration
 		do    func(b *Breaker, now time.Time)
@@ -137,7 +137,7 @@ func TestBreaker(t *testing.T) {
 			var b Breaker
 			for i, s := range steps {
 				s.do(&b, clock(s.after))
-				b.Turn(clock(s.after), true)
+				b.Cycle(clock(s.after), true)
 				if got := b.View().State; got != s.want {
 					t.Fatalf("step %d at %v: %s, want %s", i, s.after, got, s.want)
 				}
@@ -150,10 +150,10 @@ func TestNobodyToAsk(t *testing.T) {
 	t.Parallel()
 	var b Breaker
 	b.Open(start, Cause{Class: Throttled}, half)
-	if b.Turn(start.Add(14*time.Second), false); b.State != Paused {
+	if b.Cycle(start.Add(14*time.Second), false); b.State != Paused {
 		t.Errorf("%s before its back-off is over", b.State)
 	}
-	if b.Turn(start.Add(15*time.Second), false); b.State != Trying {
+	if b.Cycle(start.Add(15*time.Second), false); b.State != Trying {
 		t.Errorf("%s after its back-off, want %s", b.State, Trying)
 	}
 }
@@ -201,7 +201,7 @@ func TestBreakerSurvivesARestart(t *testing.T) {
 			if diff := cmp.Diff(tc.want, b.View()); diff != "" {
 				t.Errorf("view (-want +got):\n%s", diff)
 			}
-			b.Turn(b.Until.Add(time.Hour), true)
+			b.Cycle(b.Until.Add(time.Hour), true)
 			if b.State == Trying {
 				t.Error("tries one, and no HEAD was answered since the restart")
 			}

@@ -266,7 +266,7 @@ var rules = []rule{
 	{Localhost, nowhere, []string{"dial unix", "at unix:", "error reading from server", "transport: error while dialing", "transport is closing"}, nil},
 	{Disk, layers, []string{"disk quota exceeded"}, nil}, // of a file system, not of a registry
 	{Throttled, manifest, []string{"429 too many", "toomanyrequests", "too many requests", "rate exceeded", "quota exceeded for quota metric", "pull rate limit", "rate limit exceeded", "data limit exceeded", "reduce your request rate"}, []string{"429"}},
-	// Quay, Harbor, Artifactory and GitLab refuse so if they have no room for an image, also if they fetch it for a pull.
+	// Quay, Harbor, Artifactory and GitLab refuse so if they have no capacity for an image, also if they fetch it for a pull.
 	{Full, manifest, []string{"quota exceeded", "quota has been exceeded", "exceeded the quota", "exceed the configured upper limit", "storage limit", "storage quota", "insufficient storage"}, []string{"507"}},
 	{Payment, manifest, []string{"payment required", "billing", "spending limit", "pricing plan", "subscription has expired", "subscription expired", "or it is disabled", "has been disabled", "namespace is disabled", "is suspended"}, []string{"402"}},
 	// Azure's firewall, Google's service perimeters, Docker Hub's list of countries, and RFC 7725.

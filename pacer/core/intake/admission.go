@@ -7,8 +7,8 @@ import (
 	"github.com/pullpace/pace/pacer/core"
 )
 
-// LeadWithin is how long a pod that does not wait has our gate at most. A turn takes a few seconds at most.
-const LeadWithin = 15 * time.Second
+// PlacedWithin is how long a pod that does not wait has our gate at most. A cycle takes a few seconds at most.
+const PlacedWithin = 15 * time.Second
 
 // Situation is what decides whether pods that a policy selects are held as they are created.
 type Situation struct {
@@ -44,16 +44,16 @@ func Hopeless[A any](accounts [][]A, hopeless func(A) bool) bool {
 	return len(all) > 0 && !slices.ContainsFunc(all, func(a A) bool { return !hopeless(a) })
 }
 
-// Passes tells which new pods start without a gate: those whose accounts stay far from their limits, even if each pod of
-// the workload pulls. The last decision said how much room there is, and pods that started since count until the books
-// have them. P is what pays for pulls.
+// Passes decides which new pods start without a gate. These are the pods whose accounts stay far from their rate limits, even if each
+// pod of the workload pulls. The status of a PullBudget has that headroom. Pods that have started since count against it until the
+// status includes them. P identifies an account.
 //
-// Example: 1000 of 1000 pulls are left, so 100 may go until the limit is near. Each replica of the controller lets pods
-// with 100 pulls pass, and needs newer books for more. Nine replicas at once cannot overspend.
+// Example: 1000 of 1000 pulls remain, so the headroom is 100. Each replica of the controller admits pods with 100 pulls, and then needs
+// a newer status. Even nine replicas cannot exceed the limit.
 type Passes[P comparable] struct{ payers map[P]*passedUnits }
 
-// BookedWithin is how long before a sign of life of the controller a pod must have started so that the books have it.
-// The controller writes them every 2 s at most, a turn takes up to a second, and both arrive a moment later.
+// BookedWithin is how long before the controller's heartbeat a pod must have started for the status to include it. The controller
+// writes the status every 2 s at most, a cycle takes up to a second, and both arrive a moment later.
 const BookedWithin = 10 * time.Second
 
 // Need is what one pod may cost a payer.
@@ -62,7 +62,7 @@ type Need[P comparable] struct {
 	Units core.Units
 }
 
-// passedUnits is how much may pass, and what passed that the books do not have.
+// passedUnits is the headroom of an account, and the pods that its status does not include yet.
 type passedUnits struct {
 	headroom, unbooked core.Units
 	starts             []passedPod // the oldest first
@@ -73,7 +73,7 @@ type passedPod struct {
 	startedAt time.Time
 }
 
-// Offer takes in how many units of a payer new pods may cost, by the newest books.
+// Offer sets the headroom of an account from its newest status.
 func (p *Passes[P]) Offer(payer P, headroom core.Units) {
 	if p.payers == nil {
 		p.payers = map[P]*passedUnits{}
@@ -87,7 +87,7 @@ func (p *Passes[P]) Offer(payer P, headroom core.Units) {
 // Gone forgets a payer.
 func (p *Passes[P]) Gone(payer P) { delete(p.payers, payer) }
 
-// Booked notes that the books have every pod that started until then.
+// Booked notes that the status includes every pod that started until then.
 func (p *Passes[P]) Booked(until time.Time) {
 	for _, payer := range p.payers {
 		booked := 0
@@ -98,7 +98,7 @@ func (p *Passes[P]) Booked(until time.Time) {
 	}
 }
 
-// Allows reports whether so many pods may start without a gate.
+// Allows reports whether that many pods may start without a gate.
 func (p *Passes[P]) Allows(pods int, needs []Need[P]) bool {
 	return len(needs) > 0 && !slices.ContainsFunc(needs, func(n Need[P]) bool {
 		payer := p.payers[n.Payer]
@@ -106,7 +106,7 @@ func (p *Passes[P]) Allows(pods int, needs []Need[P]) bool {
 	})
 }
 
-// Start starts a pod without a gate if so many like it may start. It reports whether it did.
+// Start starts a pod without a gate if that many like it may start. It reports whether it did.
 func (p *Passes[P]) Start(now time.Time, pods int, needs []Need[P]) bool {
 	if !p.Allows(pods, needs) {
 		return false

@@ -9,7 +9,7 @@ type Patience int
 const (
 	// MayWait pods have no deadline, and are held like any others.
 	MayWait Patience = iota
-	// MayBePlaced pods have the gate only until a turn has chosen their node. They take the lane of repairs, which nothing holds.
+	// MayBePlaced pods have the gate only until a cycle has chosen their node. They take the lane of repairs, which nothing holds.
 	MayBePlaced
 	// MustStart pods get no gate.
 	MustStart

@@ -31,7 +31,7 @@ type Spread struct {
 	ZoneSkew       int  // how many more of them the scheduler lets one zone have than another. Zero: any number
 	HasPreference  bool // their own preferences would outweigh ours, so the scheduler must be told where they go
 	PrefersApart   bool // a rule that the scheduler may break keeps them apart
-	Unpredictable  bool // where they can go depends on more than nodes, room and each other
+	Unpredictable  bool // where they can go depends on more than nodes, capacity and each other
 	OtherScheduler bool // their scheduler may ignore both nominations and preferences
 	Nominable      bool // they may be nominated for a node
 }

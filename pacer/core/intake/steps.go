@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	// FirstAnswerWithin is how long the gate waits for a turn before it answers. So a step for which there are units
+	// FirstAnswerWithin is how long the gate waits for a cycle before it answers. So a step for which there are units
 	// goes on at the first question.
 	FirstAnswerWithin = 700 * time.Millisecond
 	// QuestionTTL is how long a question counts after it was last asked, and how long a released step blocks units

@@ -140,20 +140,22 @@ func Growth(kinds []engine.Growth, noNodes bool) *engine.Growth {
 	return engine.EitherOf(kinds)
 }
 
-// Room returns how many more pods of a size fit on nodes that have so much to spare.
-func Room(nodes []engine.Spare, size engine.Size) *engine.Room { return RoomSoon(nodes, nil, size) }
+// Capacity returns how many more pods of a size fit on nodes that have so much to spare.
+func Capacity(nodes []engine.Spare, size engine.Size) *engine.Capacity {
+	return CapacitySoon(nodes, nil, size)
+}
 
-// RoomSoon is Room with nodes that are coming and take no pods yet.
-func RoomSoon(open, coming []engine.Spare, size engine.Size) *engine.Room {
-	room := &engine.Room{}
+// CapacitySoon is Capacity with nodes that are coming and take no pods yet.
+func CapacitySoon(open, coming []engine.Spare, size engine.Size) *engine.Capacity {
+	capacity := &engine.Capacity{}
 	for _, spares := range [][]engine.Spare{coming, open} {
-		room.Coming = room.Pods
+		capacity.Coming = capacity.Pods
 		for _, spare := range spares {
 			if pods := spare.Takes(size); pods > 0 {
-				room.Pods += pods
-				room.Nodes++
+				capacity.Pods += pods
+				capacity.Nodes++
 			}
 		}
 	}
-	return room
+	return capacity
 }

@@ -28,23 +28,23 @@ type Following struct {
 	// Pods is how many pods still need a node. Standing is how many have one, and On how many nodes those stand on.
 	Pods, Standing, On int
 	MinNodes           int // on how many nodes the pods must stand at least, if there are so many pods
-	// Room is how many more of the pods fit on nodes where they cause no pull. Fresh is how many of those nodes have
+	// Capacity is how many more of the pods fit on nodes where they cause no pull. Fresh is how many of those nodes have
 	// none of the pods yet.
-	Room, Fresh int
+	Capacity, Fresh int
 }
 
 // Seeds returns to how many cold nodes the images must be pulled: enough for the pods to stand on MinNodes, and
-// enough to give all of them room. cold is how many of the pods each cold node has room for, the largest first.
+// enough to give all of them capacity. cold is how many of the pods each cold node has capacity for, the largest first.
 func (f Following) Seeds(cold iter.Seq[int]) int {
 	missingNodes := min(f.MinNodes, f.Standing+f.Pods) - f.On - f.Fresh
-	podsWithoutRoom, seeds := f.Pods-f.Room, 0
-	for room := range cold {
-		enough := seeds >= missingNodes && podsWithoutRoom <= 0
-		if room <= 0 || seeds >= f.Pods || enough {
+	podsWithoutCapacity, seeds := f.Pods-f.Capacity, 0
+	for capacity := range cold {
+		enough := seeds >= missingNodes && podsWithoutCapacity <= 0
+		if capacity <= 0 || seeds >= f.Pods || enough {
 			break
 		}
 		seeds++
-		podsWithoutRoom -= room
+		podsWithoutCapacity -= capacity
 	}
 	return seeds
 }

@@ -33,15 +33,15 @@ func TestSeedsAreAsFewAsThePodsNeed(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct {
 		f    Following
-		cold []int // how many pods each node without the image has room for
+		cold []int // how many pods each node without the image has capacity for
 		want int
 	}{
 		"12 pods, none has the image":                {Following{Pods: 12, MinNodes: 3}, []int{30, 30, 30, 30, 30}, 3},
 		"2 pods take a node each":                    {Following{Pods: 2, MinNodes: 3}, []int{30, 30, 30}, 2},
 		"nodes with room for 4 of 12, another for 2": {Following{Pods: 12, MinNodes: 3}, []int{2, 4, 4, 2, 2}, 4},
-		"3 more beside 9 on 3 nodes":                 {Following{Pods: 3, Standing: 9, On: 3, MinNodes: 3, Room: 3}, []int{30}, 0},
+		"3 more beside 9 on 3 nodes":                 {Following{Pods: 3, Standing: 9, On: 3, MinNodes: 3, Capacity: 3}, []int{30}, 0},
 		"3 more, and no room beside the 9":           {Following{Pods: 3, Standing: 9, On: 3, MinNodes: 3}, []int{30, 30}, 1},
-		"a scale-up onto nodes that have the image":  {Following{Pods: 20, MinNodes: 3, Room: 20, Fresh: 2}, []int{30}, 1},
+		"a scale-up onto nodes that have the image":  {Following{Pods: 20, MinNodes: 3, Capacity: 20, Fresh: 2}, []int{30}, 1},
 		"no node has room":                           {Following{Pods: 5, MinNodes: 3}, []int{0, 0}, 0},
 	}
 	for name, tc := range tests {
@@ -61,16 +61,16 @@ func seeds(f Following, cold []int) int {
 func TestNoFewerSeedsWouldDo(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
-		room := rapid.IntRange(0, 4)
+		capacity := rapid.IntRange(0, 4)
 		f := Following{Pods: rapid.IntRange(1, 12).Draw(t, "pods"), MinNodes: rapid.IntRange(1, 4).Draw(t, "least")}
-		for _, r := range rapid.SliceOfN(room, 0, 3).Draw(t, "warm") {
-			f.Room += r
+		for _, r := range rapid.SliceOfN(capacity, 0, 3).Draw(t, "warm") {
+			f.Capacity += r
 			f.Fresh += min(r, 1)
 		}
-		cold := rapid.SliceOfN(room, 0, 6).Draw(t, "cold")
+		cold := rapid.SliceOfN(capacity, 0, 6).Draw(t, "cold")
 		best := -1
 		for set := range 1 << len(cold) {
-			nodes, places := 0, f.Room
+			nodes, places := 0, f.Capacity
 			usable := true
 			for i, r := range cold {
 				if set&(1<<i) != 0 {

@@ -133,9 +133,9 @@ func TestAPodWithoutCapacityCostsANewNodeWithItsDaemonSets(t *testing.T) {
 		"all fit, one node is cold": {fit: 30, cold: 1, daemonSets: 3, want: 1},
 	}
 	for name, tc := range tests {
-		asks := []Ask{{Account: "hub", Image: "app", Price: 1, Cold: tc.cold, Grows: true, Room: tc.fit}}
+		asks := []Ask{{Account: "hub", Image: "app", Price: 1, Cold: tc.cold, Grows: true, Capacity: tc.fit}}
 		for i := range tc.daemonSets {
-			asks = append(asks, Ask{Account: "hub", Image: core.Image(fmt.Sprint("agent", i)), Price: 1, Grows: true, Room: tc.fit})
+			asks = append(asks, Ask{Account: "hub", Image: core.Image(fmt.Sprint("agent", i)), Price: 1, Grows: true, Capacity: tc.fit})
 		}
 		if got := marginal(asks, 0, pods)["hub"]; got != tc.want {
 			t.Errorf("%s: the cost is %d, want %d", name, got, tc.want)

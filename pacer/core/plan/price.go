@@ -64,35 +64,35 @@ type Ask struct {
 	// pulling it.
 	Price core.Units
 	Cold  int
-	// Grows: nodes may be added for pods that find no room, and their pulls draw on the account too. Room is how many
+	// Grows: nodes may be added for pods that find no capacity, and their pulls draw on the account too. Capacity is how many
 	// of the pods fit on the nodes that are there.
-	Grows bool
-	Room  int
+	Grows    bool
+	Capacity int
 	// EachPod: a pod that joins a running pull is charged too, as on CRI-O. Cold then only tells whether any node lacks
 	// the image.
 	EachPod bool
 }
 
 // UpTo returns what n pods may be charged at most, wherever they go. Each cold node pulls the image once, and each
-// pod that finds no room may bring a cold node of its own. An example: 20 pods, room for 15 and 4 cold nodes cost at
+// pod that finds no capacity may bring a cold node of its own. An example: 20 pods, capacity for 15 and 4 cold nodes cost at
 // most 4 and 5 pulls.
 func (a Ask) UpTo(n int) core.Units {
 	if a.EachPod && a.Cold > 0 {
 		return core.Units(n) * a.Price
 	}
-	withoutRoom := 0
+	withoutCapacity := 0
 	if a.Grows {
-		withoutRoom = max(0, n-a.Room)
+		withoutCapacity = max(0, n-a.Capacity)
 	}
-	return core.Units(min(n-withoutRoom, a.Cold)+withoutRoom) * a.Price
+	return core.Units(min(n-withoutCapacity, a.Cold)+withoutCapacity) * a.Price
 }
 
-// OnNewNodes returns the part of UpTo that is for pods without room.
+// OnNewNodes returns the part of UpTo that is for pods without capacity.
 func (a Ask) OnNewNodes(n int) core.Units {
 	if !a.Grows {
 		return 0
 	}
-	return core.Units(max(0, n-a.Room)) * a.Price
+	return core.Units(max(0, n-a.Capacity)) * a.Price
 }
 
 // More returns what more pods may add to the cost of n.

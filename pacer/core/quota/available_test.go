@@ -22,8 +22,8 @@ func TestShareOfAnAccount(t *testing.T) {
 	}
 }
 
-// Our half is one of each reading, and not again and again of the rest. What others leave of their half is there at
-// the next reading.
+// Our half is one of each probe result, and not again and again of the rest. What others leave of their half is there at
+// the next probe result.
 func TestFractionIsOfTheReading(t *testing.T) {
 	t.Parallel()
 	l := New(epoch, Settings{Fraction: 0.5}, false)

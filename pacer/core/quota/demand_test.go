@@ -134,7 +134,7 @@ func TestWhoWaitsInVain(t *testing.T) {
 	}
 }
 
-// Units may have come back and gone again between two readings that are far apart. That does not prove that others
+// Units may have come back and gone again between two probe results that are far apart. That does not prove that others
 // took them.
 func TestWhatNobodyReadIsNotContested(t *testing.T) {
 	t.Parallel()

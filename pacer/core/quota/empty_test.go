@@ -37,7 +37,7 @@ func TestHeadOutlook(t *testing.T) {
 	}
 }
 
-// 5 remain. 30 units were reserved a minute before that reading and 2 after it, so 5-2 remain soon and 5-32 finally.
+// 5 remain. 30 units were reserved a minute before that probe result and 2 after it, so 5-2 remain soon and 5-32 finally.
 func TestOldReservationsDoNotHoldAHead(t *testing.T) {
 	t.Parallel()
 	l := New(epoch, Settings{}, false)

@@ -36,7 +36,7 @@ func TestFixedLimitCountsHere(t *testing.T) {
 	}
 }
 
-// After a 429 a declared limit has no reading to wait for. It rests for the time that the registry asked for, and at
+// After a 429 a declared limit has no probe result to wait for. It rests for the time that the registry asked for, and at
 // least for the first back-off of the breaker.
 func TestFixedLimitRestsAfterA429(t *testing.T) {
 	t.Parallel()

@@ -136,7 +136,7 @@ func TestReserveByClass(t *testing.T) {
 	}
 }
 
-// Others take 10 units an hour. The reading is 30 s old and the lag is 5 s, so they take 10*35/3600 = 0.097 on
+// Others take 10 units an hour. The probe result is 30 s old and the lag is 5 s, so they take 10*35/3600 = 0.097 on
 // average. More than 3 come with a chance of 3.4e-6, more than 2 with 1.4e-4. The accepted chance is 1e-4, so the
 // margin is 3.
 func TestForeignUseRaisesTheMargin(t *testing.T) {
@@ -157,7 +157,7 @@ func TestForeignUseRaisesTheMargin(t *testing.T) {
 	}
 }
 
-// Others take 20 units an hour, so evenly that from the second hour on each replaces one that comes back. No reading
+// Others take 20 units an hour, so evenly that from the second hour on each replaces one that comes back. No probe result
 // ever falls again, but 20 units stay gone. Less 3 that our log may blur, that is a pace of 17 an hour. In 35 s it
 // makes 0.17 on average, so one may come.
 func TestSteadyForeignUseIsSeenWithoutFalls(t *testing.T) {
@@ -207,7 +207,7 @@ func TestSteadyForeignUseIsNotForgottenAsOurOwnComesBack(t *testing.T) {
 	}
 }
 
-// The window is 10 s. A reading that is 11 s old is worth nothing.
+// The window is 10 s. A probe result that is 11 s old is worth nothing.
 func TestAReadingOlderThanItsWindowIsNotGrantedOn(t *testing.T) {
 	t.Parallel()
 	l := New(epoch, Settings{}, false)
@@ -329,7 +329,7 @@ func TestNothingIsGrantedOnWhatARestartBroughtBack(t *testing.T) {
 	}
 }
 
-// A clock that ran ahead, or somebody who edits a status, must not make all later readings worthless.
+// A clock that ran ahead, or somebody who edits a status, must not make all later probe results worthless.
 func TestRestoredTimesOfTheFutureCountAsNow(t *testing.T) {
 	t.Parallel()
 	l := New(epoch, Settings{}, false)

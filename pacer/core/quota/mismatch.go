@@ -36,7 +36,7 @@ func (l *Ledger) emptiedAtOnce(now time.Time) bool {
 }
 
 // Unexplained reports whether pods wait because the account is reported as empty after it was emptied at once. Others
-// may have used the quota, or the registry is wrong. Letting one pod try shows which.
+// may have used the quota, or the registry is wrong. ReleaseOptions one pod try shows which.
 func (l *Ledger) Unexplained(now time.Time) bool {
 	if !l.hasTrustedResult(now) || l.probes.last.Header.Remaining > 0 || !l.emptiedAtOnce(now) {
 		return false

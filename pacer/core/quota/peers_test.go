@@ -7,7 +7,7 @@ import (
 	"github.com/pullpace/pace/pacer/core"
 )
 
-// shared pulls n images that another node has. The next reading shows that charged units are gone.
+// shared pulls n images that another node has. The next probe result shows that charged units are gone.
 func (l *lab) shared(n int, fall core.Units) {
 	l.now++
 	for i := range n {
@@ -121,7 +121,7 @@ func TestRefusedPullsTellThatNodesServeNoMore(t *testing.T) {
 	}
 }
 
-// No reading tells that a failed mirror works again. So the first pull that ends after half an hour without a refusal
+// No probe result tells that a failed mirror works again. So the first pull that ends after half an hour without a refusal
 // is enough.
 func TestADeclaredMirrorIsBelievedAgain(t *testing.T) {
 	t.Parallel()

@@ -10,7 +10,7 @@ import (
 	"github.com/pullpace/pace/pacer/core"
 )
 
-// Pulls of two manifests are believed to cost two units. Two batches of ten pulls show that they cost one.
+// Pulls of two manifests are assumed to cost two units. Two batches of ten pulls show that they cost one.
 func TestPriceOfAPullIsLearned(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct {
@@ -125,7 +125,7 @@ func makeLab(s Settings, credentials bool, remaining core.Units) *lab {
 	return l
 }
 
-// batch pulls n images of one manifest from a host. The next reading shows that charged units are gone.
+// batch pulls n images of one manifest from a host. The next probe result shows that charged units are gone.
 func (l *lab) batch(host string, n int, fall core.Units) {
 	l.now++
 	for range n {
@@ -174,7 +174,7 @@ func TestPriceIsLearnedForEachHost(t *testing.T) {
 	}
 }
 
-// A lower price is believed after several batches in a row, two of them within a window. A higher one is believed at
+// A lower price is assumed after several batches in a row, two of them within a window. A higher one is assumed at
 // once.
 func TestPriceFallsSlowlyAndRisesAtOnce(t *testing.T) {
 	t.Parallel()
@@ -206,7 +206,7 @@ func TestPriceFallsSlowlyAndRisesAtOnce(t *testing.T) {
 	}
 }
 
-// In a large rollout pulls overlap, so no reading covers all of them. The price is learned all the same.
+// In a large rollout pulls overlap, so no probe result covers all of them. The price is learned all the same.
 func TestPriceIsLearnedWhilePullsOverlap(t *testing.T) {
 	t.Parallel()
 	for each, want := range map[core.Units]core.Units{0: 0, 1: 1} {
@@ -347,7 +347,7 @@ func TestPullsThatDoNotShowUnderALogin(t *testing.T) {
 	}
 }
 
-// People declare pulls, and no reading tells what a pull of several manifests is charged. So each counts as one.
+// People declare pulls, and no probe result tells what a pull of several manifests is charged. So each counts as one.
 func TestADeclaredLimitCountsPulls(t *testing.T) {
 	t.Parallel()
 	for name, settings := range map[string]Settings{
@@ -408,7 +408,7 @@ func (l *inMinute) reads(until, back float64) {
 	}
 }
 
-// pulls lets n pulls of two manifests begin and end between two readings.
+// pulls lets n pulls of two manifests begin and end between two probe results.
 func (l *inMinute) pulls(n int, each float64) {
 	for i := range n {
 		id := fmt.Sprint(l.now, i)

@@ -44,7 +44,7 @@ func TestNextProbe(t *testing.T) {
 			l.Set(clock(2), "a", Claim{Units: 1})
 			l.Close(clock(4), "a", Pulled)
 		}, false, 301},
-		// The window is a minute, so the units come back after 60 s, half a minute after the reading.
+		// The window is a minute, so the units come back after 60 s, half a minute after the probe result.
 		"idle, and what was charged last leaves the window": {func(l *Ledger) {
 			l.spend(clock(2), "", 5)
 			o := says(32, 50)
@@ -90,7 +90,7 @@ func TestExpectedIsARangeOverLimiters(t *testing.T) {
 	}
 }
 
-// The answer does not depend on when somebody asks. It changes only with a new reading or pull, or when the time has
+// The answer does not depend on when somebody asks. It changes only with a new probe result or pull, or when the time has
 // passed.
 func TestExpectedStandsStill(t *testing.T) {
 	t.Parallel()
@@ -109,7 +109,7 @@ func TestExpectedStandsStill(t *testing.T) {
 		need := core.Units(rapid.IntRange(1, 200).Draw(t, "need"))
 		first := l.Expected(clock(float64(second)), need)
 		for range 5 {
-			second += rapid.IntRange(0, 150).Draw(t, "later") // before the reading is stale
+			second += rapid.IntRange(0, 150).Draw(t, "later") // before the probe result is stale
 			now := clock(float64(second))
 			got, want := l.Expected(now, need), Range{From: Later(first.From, now), To: Later(first.To, now)}
 			if first.To.After(now) && got != want {

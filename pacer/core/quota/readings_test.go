@@ -73,7 +73,7 @@ func TestGrades(t *testing.T) {
 	}
 }
 
-// We pull five units twice within a window, and the account stays full: the readings belong to somebody else. Fewer
+// We pull five units twice within a window, and the account stays full: the probe results belong to somebody else. Fewer
 // units do not prove it, and neither does one batch, which may have met the end of a fixed window. A fall clears the
 // doubt.
 func TestMismatchByPullsThatDoNotShow(t *testing.T) {

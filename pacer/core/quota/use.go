@@ -69,7 +69,7 @@ func (w byWorkload) add(end, edge time.Time, workload string, units core.Units) 
 	w[workload] = spent
 }
 
-// forgetSome forgets workloads that spent nothing after edge. If all did, the quarter that spent least lose their names: making room for
+// forgetSome forgets workloads that spent nothing after edge. If all did, the quarter that spent least lose their names: making capacity for
 // only one would look at all for each pull of a large release.
 func (w byWorkload) forgetSome(edge time.Time) {
 	var named []workloadUse

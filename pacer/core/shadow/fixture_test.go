@@ -51,7 +51,7 @@ var pass = Pass{Policy: "default", Namespace: "shop", Workload: "Deployment/shop
 
 // reading returns the answer of a registry.
 func reading(sentAt time.Time, remaining, limit int64, window time.Duration) engine.Event {
-	return engine.Event{Reading: &engine.Reading{Account: hub, Observation: quota.Observation{SentAt: sentAt, Status: 200, Header: quota.Header{
+	return engine.Event{ProbeResult: &engine.ProbeResult{Account: hub, Observation: quota.Observation{SentAt: sentAt, Status: 200, Header: quota.Header{
 		Limit: core.Units(limit), HasLimit: true, Remaining: core.Units(remaining), HasRemaining: true, Window: window}}}}
 }
 
@@ -71,7 +71,7 @@ func makePair(w engine.World, remaining int64) *pair {
 	return p
 }
 
-// observe takes in events as a turn of the controller does.
+// observe takes in events as a cycle of the controller does.
 func (p *pair) observe(now time.Time, events ...engine.Event) {
 	for _, ev := range events {
 		p.acts.Observe(now, ev)

@@ -19,7 +19,7 @@ func TestALearnedLimitWouldHavePacedABurst(t *testing.T) {
 	p.acts.Replace(start.Add(-time.Minute), w)
 	for i := range 3 { // one answer without a limit does not show that the registry has none
 		answer := quota.Observation{SentAt: start.Add(time.Duration(i-3) * time.Second), Status: 200}
-		p.acts.Observe(start, engine.Event{Reading: &engine.Reading{Account: hub, Observation: answer}})
+		p.acts.Observe(start, engine.Event{ProbeResult: &engine.ProbeResult{Account: hub, Observation: answer}})
 	}
 	p.shadow = New(start, p.acts, w, p.record)
 	now := start

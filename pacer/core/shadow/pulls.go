@@ -31,7 +31,7 @@ type earlyPull struct {
 	endedAt time.Time // when the node had the image; zero: the pull is under way
 }
 
-// shift is a pull that readings count at another time than Enforce would have made it. sign is 1 for a pull that
+// shift is a pull that probe results count at another time than Enforce would have made it. sign is 1 for a pull that
 // Enforce would not have made at that time, and -1 for one that it would have made then.
 type shift struct {
 	image    core.Image
@@ -43,8 +43,8 @@ func (s *Shadow) shift(id core.AccountID, image core.Image, pulledAt time.Time, 
 	s.shifts[id] = append(s.shifts[id], shift{image, pulledAt, sign})
 }
 
-// shiftedUnits returns how many more units an account would have had left in its last reading under Enforce. It
-// forgets shifts that are too old for any later reading.
+// shiftedUnits returns how many more units an account would have had left in its last probe result under Enforce. It
+// forgets shifts that are too old for any later probe result.
 func (s *Shadow) shiftedUnits(now time.Time) func(core.AccountID, engine.Readings) core.Units {
 	return func(id core.AccountID, r engine.Readings) (units core.Units) {
 		s.windows[id] = r.Window

@@ -16,7 +16,7 @@
 // would still wait have used its pulls: it would not have come.
 //
 // Two effects of Enforce are left out: a Deployment would also create its pods later, and held pods would take no
-// room on nodes. Pods that are older than the shadow, or than a restart, are seen as they are.
+// capacity on nodes. Pods that are older than the shadow, or than a restart, are seen as they are.
 //
 // The package does no I/O, reads no clock and starts no goroutine. It is not safe for concurrent use.
 package shadow
@@ -96,7 +96,7 @@ func New(now time.Time, acts *engine.Engine, w engine.World, record Record) *Sha
 // mode Shadow let pass. Observe ignores readings, as Decide gets them from the acting engine.
 func (s *Shadow) Observe(now time.Time, ev engine.Event, pass *Pass) {
 	switch {
-	case ev.Reading != nil:
+	case ev.ProbeResult != nil:
 	case ev.Node != nil:
 		s.observeNode(now, ev.Node)
 	case ev.NodeGone != "":

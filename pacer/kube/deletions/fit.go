@@ -86,7 +86,7 @@ func (t *Tracker) filterFor(m move, planned map[core.PodID]core.NodeID) func(cor
 			}
 		}
 		for rule, count := range counts {
-			if rule.Separation.Room(count.pods[t.domainOf(rule, id)], count.fewest) <= 0 {
+			if rule.Separation.Capacity(count.pods[t.domainOf(rule, id)], count.fewest) <= 0 {
 				return false
 			}
 		}

@@ -13,7 +13,7 @@ import (
 	"github.com/pullpace/pace/pacer/pullfirst"
 )
 
-// targetFor returns the node for the replacement of a pod. That is the one which its hold has, for as long as it has room.
+// targetFor returns the node for the replacement of a pod. That is the one which its hold has, for as long as it has capacity.
 func (t *Tracker) targetFor(kept Pod, d *heldDeletion) target {
 	own := kept.Announced().Node
 	if workload.IsPerNode(kept.Owner()) || t.cluster.Node(own) == nil {
@@ -107,13 +107,13 @@ func (t *Tracker) chooseNode(m move, risk pullfirst.Risk, replacement *trackedRe
 		pulling[node] = pulling[node] || other != nil && other.Announced().Group == m.kept.Announced().Group
 	}
 	describe := func(id core.NodeID, n Node) (described pullfirst.Target, takes bool) {
-		room := t.capacityOn(m, id, promised[id])
-		if room <= 0 || !isAllowed(id) || slices.Contains(m.failedOn, id) || m.needsWarm && !images.hasAll(id, m.pulls) {
+		capacity := t.capacityOn(m, id, promised[id])
+		if capacity <= 0 || !isAllowed(id) || slices.Contains(m.failedOn, id) || m.needsWarm && !images.hasAll(id, m.pulls) {
 			return described, false
 		}
 		described = pullfirst.Target{
 			Own: n == m.from, Has: pulling[id] || images.hasAll(id, m.pulls), Preference: m.preferenceFor(n.Object()), Siblings: siblings[id],
-			Newer: pullfirst.Succeeds(n.Object().CreationTimestamp.Time, m.from.Object().CreationTimestamp.Time), Room: room,
+			Newer: pullfirst.Succeeds(n.Object().CreationTimestamp.Time, m.from.Object().CreationTimestamp.Time), Capacity: capacity,
 			Blocked: avoidsOldPod && isBlocked(id, promised[id]),
 		}
 		return described, described.Own || described.Has || !estimate.IsBarred(n.Object(), t.cluster.SpareOn(id))

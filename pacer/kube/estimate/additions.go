@@ -19,7 +19,7 @@ import (
 	"github.com/pullpace/pace/pacer/kube/ruleset"
 )
 
-// Additions is what autoscalers add to a cluster when pods find no room, as far as is known.
+// Additions is what autoscalers add to a cluster when pods find no capacity, as far as is known.
 type Additions struct {
 	// NodePools are the nodes that Karpenter makes.
 	NodePools []inspect.NodeTemplate

@@ -376,12 +376,12 @@ func (f *Fleet) ImagesGone(spec *corev1.PodSpec) bool {
 // milliseconds, and images are hardly ever on that many.
 const maxSearched = 1000
 
-// WarmRoom returns how many pods like this one find room, if none of them can cause a pull: every
+// WarmCapacity returns how many pods like this one find capacity, if none of them can cause a pull: every
 // node that they may use has their images. Otherwise, and in large clusters, it returns 0.
 //
 // It also returns 0 for imagePullPolicy Always. The HEAD request of such a pod may be throttled
 // while its account is empty, and only the engine knows whether it is.
-func (f *Fleet) WarmRoom(p *corev1.Pod) (pods int) {
+func (f *Fleet) WarmCapacity(p *corev1.Pod) (pods int) {
 	if f.large.Load() { // without the lock: others may hold it for milliseconds
 		return 0
 	}

@@ -37,14 +37,14 @@ type ToQuoteNodes struct {
 	DaemonSets []*appsv1.DaemonSet
 	// Replaced says that the new nodes replace those present, whose pods move to them.
 	Replaced bool
-	// Pods tell what was started on present nodes, and what waits for room.
+	// Pods tell what was started on present nodes, and what waits for capacity.
 	Pods       []corev1.Pod
 	Namespaces []corev1.Namespace
 	Rules      *ruleset.Rules
 	Budgets    []v1alpha1.PullBudget
 	Now        time.Time
-	// Turning says that the controller works, so the free units are up to date.
-	Turning bool
+	// ControllerRuns says that the controller works, so the free units are up to date.
+	ControllerRuns bool
 }
 
 // NodesQuote is what the pulls of new nodes cost, and how many nodes may come now.
@@ -57,7 +57,7 @@ type NodesQuote struct {
 	// allows the fewest, if not all may come.
 	Allowed *int
 	Binds   core.AccountID
-	// Waiting counts pods that find no room now and would fit on such a node. Moving counts those
+	// Waiting counts pods that find no capacity now and would fit on such a node. Moving counts those
 	// of replaced nodes.
 	Waiting, Moving int
 }
@@ -171,7 +171,7 @@ func (q *nodesQuoting) price(count int, present []corev1.Node) NodesQuote {
 	q.nodes.Present = present
 	q.workloads = nil
 	in := q.nodes
-	q.pricing = newQuoting(ToQuote{Budgets: in.Budgets, Class: core.ClassNodeCritical, Now: in.Now, Turning: in.Turning}, 0, count)
+	q.pricing = newQuoting(ToQuote{Budgets: in.Budgets, Class: core.ClassNodeCritical, Now: in.Now, ControllerRuns: in.ControllerRuns}, 0, count)
 	q.askAboutNodes()
 	answer := engine.Quote(in.Now, q.pricing.question)
 	for i := range q.bundle.Images {
@@ -179,7 +179,7 @@ func (q *nodesQuoting) price(count int, present []corev1.Node) NodesQuote {
 	}
 	q.pricing.decide(answer)
 	out := NodesQuote{PodQuote: q.pricing.quote, Workloads: q.workloads, Waiting: q.waiting, Moving: q.moving}
-	if in.Turning {
+	if in.ControllerRuns {
 		out.Allowed = &answer.Now
 		if answer.Hold != nil {
 			out.Binds = answer.Hold.Account
@@ -278,7 +278,7 @@ func (q *nodesQuoting) movesToNew(p *corev1.Pod) bool {
 	return q.nodes.Replaced && n != nil && n.object != nil
 }
 
-// addPod adds the images of a pod if it comes to the new nodes: it finds no room now, or its node is replaced.
+// addPod adds the images of a pod if it comes to the new nodes: it finds no capacity now, or its node is replaced.
 func (q *nodesQuoting) addPod(p *corev1.Pod) {
 	moves := q.movesToNew(p)
 	comes := moves || inspect.PodPhase(p) == engine.PodUnschedulable

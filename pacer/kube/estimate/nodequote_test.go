@@ -114,12 +114,12 @@ func TestQuoteNodes(t *testing.T) {
 		}, answer{Verdict: "allow", Needs: v1alpha1.Range{Min: 297, Max: 594}, Allowed: 99}},
 		"not read yet": {func(in *ToQuoteNodes) { in.Count, in.Budgets[0].Status.Accounts = 1, nil },
 			answer{"hold", v1alpha1.Range{Min: 3, Max: 6}, 0, "docker.io/anonymous", 0}},
-		"nobody takes turns": {func(in *ToQuoteNodes) { in.Count, in.Turning = 1, false }, answer{Verdict: "unknown", Needs: v1alpha1.Range{Min: 3, Max: 3}, Allowed: -1}},
+		"nobody takes turns": {func(in *ToQuoteNodes) { in.Count, in.ControllerRuns = 1, false }, answer{Verdict: "unknown", Needs: v1alpha1.Range{Min: 3, Max: 3}, Allowed: -1}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			in := ToQuoteNodes{Budgets: []v1alpha1.PullBudget{*hub[0].DeepCopy()}, Now: kubetest.Start, Turning: true, Present: []corev1.Node{*bare.DeepCopy()}}
+			in := ToQuoteNodes{Budgets: []v1alpha1.PullBudget{*hub[0].DeepCopy()}, Now: kubetest.Start, ControllerRuns: true, Present: []corev1.Node{*bare.DeepCopy()}}
 			in.Rules = mustRules(t, in.Budgets)
 			for _, set := range two {
 				in.DaemonSets = append(in.DaemonSets, set.DeepCopy())
@@ -146,7 +146,7 @@ func TestQuoteNodesOfAccountsOfTheirOwn(t *testing.T) {
 	budget := nodeBudget(0)
 	budget.Spec.Egress = &v1alpha1.Egress{PerNode: true}
 	budgets := []v1alpha1.PullBudget{budget}
-	q := QuoteNodes(ToQuoteNodes{Count: 500, DaemonSets: []*appsv1.DaemonSet{agentOf("logs", "acme/logs:1")}, Rules: mustRules(t, budgets), Budgets: budgets, Now: kubetest.Start, Turning: true})
+	q := QuoteNodes(ToQuoteNodes{Count: 500, DaemonSets: []*appsv1.DaemonSet{agentOf("logs", "acme/logs:1")}, Rules: mustRules(t, budgets), Budgets: budgets, Now: kubetest.Start, ControllerRuns: true})
 	if q.Verdict != v1alpha1.QuoteAllow || *q.Allowed != 500 || q.Images[0].Why != WhyOwnAccount {
 		t.Errorf("%s, %d allowed: %+v", q.Verdict, *q.Allowed, q.Images)
 	}
@@ -162,7 +162,7 @@ func TestQuoteNodesByEgress(t *testing.T) {
 	budgets := []v1alpha1.PullBudget{behind, nodeBudget(100)}
 	for nat, want := range map[string]core.AccountID{"a": "", "b": "docker.io/anonymous@nat-b"} {
 		q := QuoteNodes(ToQuoteNodes{Node: inspect.NodeTemplate{Labels: map[string]string{"nat": nat}}, Count: 3, DaemonSets: []*appsv1.DaemonSet{agentOf("logs", "acme/logs:1")},
-			Rules: mustRules(t, budgets), Budgets: budgets, Now: kubetest.Start, Turning: true})
+			Rules: mustRules(t, budgets), Budgets: budgets, Now: kubetest.Start, ControllerRuns: true})
 		if q.Binds != want {
 			t.Errorf("behind %s it binds %q, want %q", nat, q.Binds, want)
 		}
@@ -174,7 +174,7 @@ func TestQuoteNodesByEgress(t *testing.T) {
 func TestQuoteNodesSaysWhenTheRestComes(t *testing.T) {
 	t.Parallel()
 	budgets := []v1alpha1.PullBudget{nodeBudget(50, func(a *v1alpha1.AccountStatus) { a.Demand = 1000 })}
-	q := QuoteNodes(ToQuoteNodes{Count: 151, DaemonSets: []*appsv1.DaemonSet{agentOf("logs", "acme/logs:1")}, Rules: mustRules(t, budgets), Budgets: budgets, Now: kubetest.Start, Turning: true})
+	q := QuoteNodes(ToQuoteNodes{Count: 151, DaemonSets: []*appsv1.DaemonSet{agentOf("logs", "acme/logs:1")}, Rules: mustRules(t, budgets), Budgets: budgets, Now: kubetest.Start, ControllerRuns: true})
 	// 151 units less the 50 that are free are 101: two windows of 100.
 	if want := kubetest.Start.Add(2 * time.Hour); !q.Finish.To.Time.Equal(want) {
 		t.Errorf("the last by %s, want %s", q.Finish.To, want)
@@ -206,10 +206,10 @@ func TestNodesAtOnce(t *testing.T) {
 	}
 }
 
-// TestQuoteFirstNodes: each step costs what those nodes cost alone, with their pods and those that wait for room.
+// TestQuoteFirstNodes: each step costs what those nodes cost alone, with their pods and those that wait for capacity.
 func TestQuoteFirstNodes(t *testing.T) {
 	t.Parallel()
-	in := ToQuoteNodes{Budgets: []v1alpha1.PullBudget{nodeBudget(8)}, Now: kubetest.Start, Turning: true, Replaced: true, Count: 7,
+	in := ToQuoteNodes{Budgets: []v1alpha1.PullBudget{nodeBudget(8)}, Now: kubetest.Start, ControllerRuns: true, Replaced: true, Count: 7,
 		DaemonSets: []*appsv1.DaemonSet{agentOf("net", "acme/net:1")}, Pods: []corev1.Pod{roomless(99)}}
 	in.Rules = mustRules(t, in.Budgets)
 	for i := range 9 {

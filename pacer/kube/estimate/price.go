@@ -29,7 +29,7 @@ type ToPrice struct {
 	// Fleet has the nodes.
 	Fleet *Fleet
 	Rules *ruleset.Rules
-	// Adds is what autoscalers add if the pods find no room.
+	// Adds is what autoscalers add if the pods find no capacity.
 	Adds Additions
 	// PerPull returns what a pull of an image is charged to an account. That is zero where a mirror
 	// answers. nil, or false: not known.

@@ -50,7 +50,7 @@ func TestQuoteOfPodsThatFollowTheirImage(t *testing.T) {
 		"too few for three":     {free: 2, want: pullsOf(2, packed(6), "allow")},
 		"too few for two":       {free: 1, want: pullsOf(2, packed(6), "hold")},
 		"the policy says never": {free: 50, edit: func(q *ToQuote) { q.Follow = nil }, want: spreadOut("allow")},
-		"nobody takes turns":    {free: 50, edit: func(q *ToQuote) { q.Turning = false }, want: spreadOut("unknown")},
+		"nobody takes turns":    {free: 50, edit: func(q *ToQuote) { q.ControllerRuns = false }, want: spreadOut("unknown")},
 		"one may not join another": {free: 50, edit: func(q *ToQuote) { spread(q.Template); q.Follow.PerNode = 1 },
 			want: answer{v1alpha1.Range{Min: 12, Max: 12}, "", "", "allow"}},
 		"room for two on each node": {free: 50, node: func(_ int, n *corev1.Node) { n.Status.Allocatable[corev1.ResourceCPU] = resource.MustParse("2500m") },
@@ -90,7 +90,7 @@ func TestQuoteOfPodsThatFollowTheirImage(t *testing.T) {
 			})
 			in := ToQuote{
 				ToPrice: ToPrice{Namespace: kubetest.Namespace("shop"), Template: template, Replicas: 12, Rules: mustRules(t, budgets), Fleet: fleet, Follow: &engine.Follow{MinNodes: 3}},
-				Budgets: budgets, Manifests: func(core.Image) int { return 1 }, Class: core.ClassRollout, Now: kubetest.Start, Turning: true,
+				Budgets: budgets, Manifests: func(core.Image) int { return 1 }, Class: core.ClassRollout, Now: kubetest.Start, ControllerRuns: true,
 			}
 			if tc.edit != nil {
 				tc.edit(&in)

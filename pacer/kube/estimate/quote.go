@@ -33,8 +33,8 @@ type ToQuote struct {
 	// Class is the class of the pods.
 	Class core.Class
 	Now   time.Time
-	// Turning says that the controller works, so the free units are up to date.
-	Turning bool
+	// ControllerRuns says that the controller works, so the free units are up to date.
+	ControllerRuns bool
 }
 
 // maxQuoted is how many accounts a quote lists. There are thousands if each node has one, and only
@@ -128,7 +128,7 @@ func (q *quoting) account(row PriceRow) *v1alpha1.QuotedAccount {
 	if status := statusOfAccount(q.in.Budgets, row.Account); status != nil {
 		q.fillFrom(&account, status)
 		q.markOldReading(&account, status)
-	} else if q.in.Turning {
+	} else if q.in.ControllerRuns {
 		q.noteUnknown("the remaining quota of " + account.Account + ": PullBudget " + row.Budget + " has not probed it yet")
 	}
 	q.quote.Accounts = append(q.quote.Accounts, account)
@@ -144,7 +144,7 @@ func (q *quoting) fillFrom(a *v1alpha1.QuotedAccount, status *v1alpha1.AccountSt
 	}
 	a.Limit, a.Window = status.Limit, &metav1.Duration{Duration: status.Window.Duration}
 	for _, class := range status.Available {
-		if class.Class == q.in.Class.String() && q.in.Turning {
+		if class.Class == q.in.Class.String() && q.in.ControllerRuns {
 			a.Free = new(class.Units)
 		}
 	}
@@ -250,7 +250,7 @@ func packing(answer engine.Answer) string {
 
 // decide fills in whether the pods would wait, why, and until when.
 func (q *quoting) decide(answer engine.Answer) {
-	if !q.in.Turning {
+	if !q.in.ControllerRuns {
 		q.noteUnknown("the remaining quota, because no controller is probing the registry")
 		return
 	}
@@ -368,7 +368,7 @@ func (q *quoting) askAboutPods(nodes []*fleetNode) {
 	group.Size = inspect.PodTakes(&corev1.Pod{Spec: *spec}).Size
 	// The caller has already restricted the policy's placement to what the pods allow: see [ruleset.Rules.Terms].
 	q.applyPolicy(ruleset.PolicyFor(in.Rules, in.namespaceLabels(), in.Template.Labels), v1alpha1.UnplaceablePods)
-	if in.Turning && !in.EachNode {
+	if in.ControllerRuns && !in.EachNode {
 		group.Follow = in.Follow
 	}
 	objects := make([]*corev1.Node, 0, len(nodes))
@@ -410,7 +410,7 @@ func (q *quoting) askAboutPods(nodes []*fleetNode) {
 		pool.Nodes = append(pool.Nodes, node.ID)
 	}
 	if pool.Growth != nil {
-		group.Room = intake.Room(left, group.Size)
+		group.Capacity = intake.Capacity(left, group.Size)
 	}
 	q.addEvent(engine.Event{Pool: &pool})
 }
@@ -466,7 +466,7 @@ func (q *quoting) addAccount(b *ruleset.Budget, group, host string) {
 		}
 	}
 	switch {
-	case status == nil || !in.Turning:
+	case status == nil || !in.ControllerRuns:
 	case status.Unlimited:
 		state.Never = true
 	case status.Limit > 0:
@@ -483,7 +483,7 @@ func (q *quoting) addAccount(b *ruleset.Budget, group, host string) {
 		if quota.HeadWhenEmpty(status.HeadWhenEmpty) == quota.HeadDenied && left <= 0 && status.Remaining <= 0 {
 			answer = 429 // as the last probe got
 		}
-		ask.Readings = append(ask.Readings, engine.Reading{Account: a.ID, Observation: quota.Observation{SentAt: in.Now, Status: answer, Header: quota.Header{
+		ask.Readings = append(ask.Readings, engine.ProbeResult{Account: a.ID, Observation: quota.Observation{SentAt: in.Now, Status: answer, Header: quota.Header{
 			Limit: core.Units(status.Limit), HasLimit: true, Remaining: left, HasRemaining: true, Window: status.Window.Duration}}})
 	}
 	ask.State.Accounts = append(ask.State.Accounts, state)

@@ -40,13 +40,13 @@ func TestQuoteKnowsWhatNodesAskFor(t *testing.T) {
 		budgets := []v1alpha1.PullBudget{tc.budget}
 		fleet := FleetOf([]corev1.Node{*kubetest.Node("a", tc.node), *kubetest.Node("b", tc.node)}, nil)
 		q := Quote(ToQuote{
-			ToPrice:   ToPrice{Namespace: kubetest.Namespace("shop"), Template: tc.template, Replicas: 5, Rules: mustRules(t, budgets), Fleet: fleet},
-			Budgets:   budgets,
-			Manifests: func(core.Image) int { return 1 },
-			Exempt:    func(core.Image) bool { return tc.exempt },
-			Class:     core.ClassRollout,
-			Now:       kubetest.Start,
-			Turning:   true,
+			ToPrice:        ToPrice{Namespace: kubetest.Namespace("shop"), Template: tc.template, Replicas: 5, Rules: mustRules(t, budgets), Fleet: fleet},
+			Budgets:        budgets,
+			Manifests:      func(core.Image) int { return 1 },
+			Exempt:         func(core.Image) bool { return tc.exempt },
+			Class:          core.ClassRollout,
+			Now:            kubetest.Start,
+			ControllerRuns: true,
 		})
 		if q.Verdict != tc.verdict || q.Needs.Max != tc.most || q.Images[0].Why != tc.why {
 			t.Errorf("%s: %s for %d units at most (%s), want %s for %d (%s)", name, q.Verdict, q.Needs.Max, q.Images[0].Why, tc.verdict, tc.most, tc.why)
@@ -60,10 +60,10 @@ func TestAlwaysDoesNotPassAsWarm(t *testing.T) {
 	node.Status.Allocatable = corev1.ResourceList{corev1.ResourcePods: resource.MustParse("10")}
 	node.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue}}
 	fleet := FleetOf([]corev1.Node{*node}, nil)
-	if got := fleet.WarmRoom(&corev1.Pod{Spec: makeTemplate().Spec}); got != 10 {
+	if got := fleet.WarmCapacity(&corev1.Pod{Spec: makeTemplate().Spec}); got != 10 {
 		t.Errorf("IfNotPresent: %d pods pass, want 10", got)
 	}
-	if got := fleet.WarmRoom(&corev1.Pod{Spec: makeTemplate(pullsAlways).Spec}); got != 0 {
+	if got := fleet.WarmCapacity(&corev1.Pod{Spec: makeTemplate(pullsAlways).Spec}); got != 0 {
 		t.Errorf("Always: %d pods pass, want 0", got)
 	}
 }
@@ -80,7 +80,7 @@ func TestAPodThatMayNeedACordonedNodeDoesNotPassAsWarm(t *testing.T) {
 		pod.Spec.TopologySpreadConstraints = []corev1.TopologySpreadConstraint{
 			{MaxSkew: 1, TopologyKey: corev1.LabelHostname, WhenUnsatisfiable: action, LabelSelector: &metav1.LabelSelector{}},
 		}
-		if got := fleet.WarmRoom(pod); got != want {
+		if got := fleet.WarmCapacity(pod); got != want {
 			t.Errorf("%s: %d pods pass, want %d", action, got, want)
 		}
 	}

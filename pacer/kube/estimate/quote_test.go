@@ -60,7 +60,7 @@ func TestQuoteSaysWhetherPodsWait(t *testing.T) {
 		"no limit":              {readBudget(0, func(a *v1alpha1.AccountStatus) { *a = v1alpha1.AccountStatus{Account: a.Account, Unlimited: true} }), nil, answer{Verdict: "allow"}},
 		"not read yet":          {kubetest.Budget("hub", "docker.io"), nil, answer{"hold", "WaitingForReading", v1alpha1.Forecast{}, 1}},
 		"a window of nothing":   {readBudget(0, func(a *v1alpha1.AccountStatus) { a.Window = metav1.Duration{} }), nil, answer{"hold", "WaitingForBudget", v1alpha1.Forecast{}, 1}},
-		"nobody takes turns":    {readBudget(0), func(q *ToQuote) { q.Turning = false }, answer{Verdict: "unknown", Unknown: 1}},
+		"nobody takes turns":    {readBudget(0), func(q *ToQuote) { q.ControllerRuns = false }, answer{Verdict: "unknown", Unknown: 1}},
 		"no node":               {readBudget(9), func(q *ToQuote) { q.Fleet = NewFleet() }, answer{Verdict: "allow", Unknown: 1}},
 		"its account is paused": {readBudget(9, func(a *v1alpha1.AccountStatus) {
 			since, until := metav1.NewMicroTime(kubetest.Start.Add(-time.Minute)), metav1.NewMicroTime(kubetest.Start.Add(2*time.Hour))
@@ -74,7 +74,7 @@ func TestQuoteSaysWhetherPodsWait(t *testing.T) {
 			in := ToQuote{
 				ToPrice: ToPrice{Namespace: kubetest.Namespace("shop"), Template: makeTemplate(spread), Replicas: 2, Rules: mustRules(t, budgets),
 					Fleet: FleetOf([]corev1.Node{*kubetest.Node("a"), *kubetest.Node("b")}, nil)},
-				Budgets: budgets, Manifests: func(core.Image) int { return 1 }, Class: core.ClassRollout, Now: kubetest.Start, Turning: true,
+				Budgets: budgets, Manifests: func(core.Image) int { return 1 }, Class: core.ClassRollout, Now: kubetest.Start, ControllerRuns: true,
 			}
 			if tc.edit != nil {
 				tc.edit(&in)
@@ -88,7 +88,7 @@ func TestQuoteSaysWhetherPodsWait(t *testing.T) {
 	}
 }
 
-// TestQuoteCountsTheNodesThatPodsBring: twenty pods find no room on the five nodes that have their
+// TestQuoteCountsTheNodesThatPodsBring: twenty pods find no capacity on the five nodes that have their
 // image. Each may bring a new node, which pulls the image, and what the DaemonSet runs there.
 func TestQuoteCountsTheNodesThatPodsBring(t *testing.T) {
 	t.Parallel()
@@ -105,7 +105,7 @@ func TestQuoteCountsTheNodesThatPodsBring(t *testing.T) {
 	in := ToQuote{
 		ToPrice: ToPrice{Namespace: kubetest.Namespace("shop"), Template: makeTemplate(), Replicas: 20, Rules: mustRules(t, budgets), Fleet: fleet, Follow: &engine.Follow{MinNodes: 3},
 			Adds: Additions{Autoscaler: true, DaemonSets: []*appsv1.DaemonSet{agentOf("logs", "acme/logs:1")}}},
-		Budgets: budgets, Manifests: func(core.Image) int { return 1 }, Class: core.ClassRollout, Now: kubetest.Start, Turning: true,
+		Budgets: budgets, Manifests: func(core.Image) int { return 1 }, Class: core.ClassRollout, Now: kubetest.Start, ControllerRuns: true,
 	}
 	q := Quote(in)
 	if q.Needs.Max != 40 || q.Verdict != v1alpha1.QuoteAllow {
@@ -141,7 +141,7 @@ func TestQuoteKnowsWhatPullsCost(t *testing.T) {
 		budgets := []v1alpha1.PullBudget{tc.budget}
 		q := Quote(ToQuote{
 			ToPrice: ToPrice{Namespace: kubetest.Namespace("shop"), Template: makeTemplate(), Replicas: 1, Rules: mustRules(t, budgets), Fleet: FleetOf([]corev1.Node{*kubetest.Node("a")}, nil)},
-			Budgets: budgets, Manifests: func(core.Image) int { return tc.manifests }, Now: kubetest.Start, Turning: true,
+			Budgets: budgets, Manifests: func(core.Image) int { return tc.manifests }, Now: kubetest.Start, ControllerRuns: true,
 		})
 		if q.Needs != tc.want || q.Whole() != (tc.manifests > 0) {
 			t.Errorf("%s: %+v, whole %t, want %+v", name, q.Needs, q.Whole(), tc.want)
@@ -164,7 +164,7 @@ func TestQuoteCountsStartsAgainstALimitOnRequests(t *testing.T) {
 				Namespace: kubetest.Namespace("shop"), Template: template, Replicas: 10, Rules: mustRules(t, budgets),
 				Fleet: FleetOf([]corev1.Node{*kubetest.Node("a")}, nil),
 			},
-			Budgets: budgets, Manifests: func(core.Image) int { return 1 }, Class: core.ClassRollout, Now: kubetest.Start, Turning: true,
+			Budgets: budgets, Manifests: func(core.Image) int { return 1 }, Class: core.ClassRollout, Now: kubetest.Start, ControllerRuns: true,
 		})
 		if needs := quote.Accounts[0].Needs; quote.Verdict != wantVerdict || needs.Max != 24 {
 			t.Errorf("%d requests are free: verdict %s and needs %+v, want %s and 24", free, quote.Verdict, needs, wantVerdict)
@@ -185,7 +185,7 @@ func TestQuoteIsShort(t *testing.T) {
 	budget.Status.Accounts = []v1alpha1.AccountStatus{scarce}
 	q := Quote(ToQuote{
 		ToPrice: ToPrice{Namespace: kubetest.Namespace("shop"), Template: makeTemplate(spread), Replicas: 3 * maxQuoted, Rules: mustRules(t, []v1alpha1.PullBudget{budget}), Fleet: fleet},
-		Budgets: []v1alpha1.PullBudget{budget}, Manifests: func(core.Image) int { return 1 }, Class: core.ClassRollout, Now: kubetest.Start, Turning: true,
+		Budgets: []v1alpha1.PullBudget{budget}, Manifests: func(core.Image) int { return 1 }, Class: core.ClassRollout, Now: kubetest.Start, ControllerRuns: true,
 	})
 	if len(q.Accounts) != maxQuoted || len(q.Images) != maxQuoted {
 		t.Errorf("%d accounts and %d images, want %d of each", len(q.Accounts), len(q.Images), maxQuoted)
@@ -319,7 +319,7 @@ func BenchmarkQuote(b *testing.B) {
 	}
 	in := ToQuote{
 		ToPrice: ToPrice{Namespace: kubetest.Namespace("shop"), Template: template, Replicas: 3000, Rules: rules, Fleet: fleet},
-		Budgets: budgets, Manifests: func(core.Image) int { return 2 }, Class: core.ClassRollout, Now: kubetest.Start, Turning: true,
+		Budgets: budgets, Manifests: func(core.Image) int { return 2 }, Class: core.ClassRollout, Now: kubetest.Start, ControllerRuns: true,
 	}
 	for b.Loop() {
 		if q := Quote(in); q.Nodes != nodes {
@@ -344,7 +344,7 @@ func TestQuoteCountsPullSecretsThatMayBeChecked(t *testing.T) {
 	})
 	q := Quote(ToQuote{
 		ToPrice: ToPrice{Namespace: kubetest.Namespace("shop"), Template: template, Replicas: 2, Rules: mustRules(t, budgets), Fleet: fleet},
-		Budgets: budgets, Manifests: func(core.Image) int { return 1 }, Class: core.ClassRollout, Now: kubetest.Start, Turning: true,
+		Budgets: budgets, Manifests: func(core.Image) int { return 1 }, Class: core.ClassRollout, Now: kubetest.Start, ControllerRuns: true,
 	})
 	// Two pods go to two of the three nodes at most, and each asks for one manifest or none.
 	if want := (v1alpha1.Range{Max: 2}); q.Needs != want || q.Images[0].Why != WhySecret || q.Verdict != v1alpha1.QuoteAllow {

@@ -27,7 +27,7 @@ const noNode = "no-such-node.invalid"
 
 // place adds the nodes of a release to a pod's node affinity, and returns how many terms it added. None of them is a
 // required one: that would stay on the running pod, and keep autoscalers from replacing its node.
-func place(p *corev1.Pod, l Letting) int {
+func place(p *corev1.Pod, l ReleaseOptions) int {
 	// The pod gets a list of its own: a client reads the API server's answer into it.
 	names := slices.Clone(l.Hostnames[:min(len(l.Hostnames), MaxHostnames)])
 	if len(names)+len(l.Excluded) == 0 {

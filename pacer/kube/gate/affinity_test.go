@@ -44,16 +44,16 @@ func weights(p *corev1.Pod) map[string]int32 {
 func TestTheNodeWithAPlaceIsBestAndTheOthersBetterThanAnyThird(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {
-		letting Letting
+		options ReleaseOptions
 		want    map[string]int32
 	}{
-		"one with a place":           {Letting{Hostnames: []string{"a", "b", "c"}, First: true}, map[string]int32{"a": 104, "b": 5, "c": 5}},
-		"one with a place, no other": {Letting{Hostnames: []string{"a"}, First: true}, map[string]int32{"a": 99}},
-		"none with a place":          {Letting{Hostnames: []string{"a", "b"}}, map[string]int32{"a": 99, "b": 99}},
+		"one with a place":           {ReleaseOptions{Hostnames: []string{"a", "b", "c"}, First: true}, map[string]int32{"a": 104, "b": 5, "c": 5}},
+		"one with a place, no other": {ReleaseOptions{Hostnames: []string{"a"}, First: true}, map[string]int32{"a": 99}},
+		"none with a place":          {ReleaseOptions{Hostnames: []string{"a", "b"}}, map[string]int32{"a": 99, "b": 99}},
 	} {
-		tc.letting.Mark = v1alpha1.ReleaseMark{Time: start}
+		tc.options.Mark = v1alpha1.ReleaseMark{Time: start}
 		p := held()
-		Release(p, tc.letting)
+		Release(p, tc.options)
 		if diff := cmp.Diff(tc.want, weights(p)); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)
 		}
@@ -66,7 +66,7 @@ func TestTheNodeWithAPlaceIsBestAndTheOthersBetterThanAnyThird(t *testing.T) {
 func TestExcludedNodesAreAvoidedAndNotForbidden(t *testing.T) {
 	t.Parallel()
 	p := held()
-	Release(p, Letting{Mark: v1alpha1.ReleaseMark{Time: start}, Hostnames: []string{"a"}, Excluded: []string{"b", "c"}})
+	Release(p, ReleaseOptions{Mark: v1alpha1.ReleaseMark{Time: start}, Hostnames: []string{"a"}, Excluded: []string{"b", "c"}})
 	want := &corev1.NodeAffinity{PreferredDuringSchedulingIgnoredDuringExecution: []corev1.PreferredSchedulingTerm{nowhere(), {Weight: 99, Preference: term(off("b", "c"))}}}
 	if diff := cmp.Diff(want, p.Spec.Affinity.NodeAffinity); diff != "" {
 		t.Errorf("the node affinity (-want +got):\n%s", diff)
@@ -79,7 +79,7 @@ func TestAPodThatNoPreferenceBringsToANodeIsNominatedThere(t *testing.T) {
 	for policy, want := range map[corev1.PreemptionPolicy]string{corev1.PreemptLowerPriority: "a", corev1.PreemptNever: ""} {
 		p := held(func(p *corev1.Pod) { p.Spec.PreemptionPolicy = &policy })
 		told := Nominate(p, "a")
-		Release(p, Letting{Mark: v1alpha1.ReleaseMark{Time: start}, Hostnames: []string{"a", "b"}, Node: "a", Only: true})
+		Release(p, ReleaseOptions{Mark: v1alpha1.ReleaseMark{Time: start}, Hostnames: []string{"a", "b"}, Node: "a", Nominate: true})
 		if told != (want != "") || p.Status.NominatedNodeName != want || p.Spec.Affinity.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution != nil {
 			t.Errorf("%s: nominated for %q, affinity %+v; want %q and no required node", policy, p.Status.NominatedNodeName, p.Spec.Affinity.NodeAffinity, want)
 		}
@@ -103,11 +103,11 @@ func TestAPodsOwnAffinityIsKnownAfterItsRelease(t *testing.T) {
 				corev1.PreferredSchedulingTerm{Weight: 100, Preference: preferred})
 		}
 		p := held(func(p *corev1.Pod) { p.Spec.Affinity = &corev1.Affinity{NodeAffinity: user.DeepCopy()} })
-		letting := Letting{Mark: v1alpha1.ReleaseMark{Time: start}, First: rapid.Bool().Draw(t, "first")}
+		options := ReleaseOptions{Mark: v1alpha1.ReleaseMark{Time: start}, First: rapid.Bool().Draw(t, "first")}
 		for i := range rapid.IntRange(0, 3).Draw(t, "hosts") {
-			letting.Hostnames = append(letting.Hostnames, fmt.Sprint("h", i))
+			options.Hostnames = append(options.Hostnames, fmt.Sprint("h", i))
 		}
-		if !Release(p, letting) {
+		if !Release(p, options) {
 			t.Fatal("nothing was released")
 		}
 		if diff := cmp.Diff(user, Affinity(p).NodeAffinity, cmpopts.EquateEmpty()); diff != "" {
@@ -132,11 +132,11 @@ func TestAPodsOwnAffinityIsKnownAfterAnEarlierRelease(t *testing.T) {
 // A client reads the API server's answer into one pod while it writes others.
 func TestPodsOfOneReleaseShareNoList(t *testing.T) {
 	t.Parallel()
-	letting := Letting{Hostnames: []string{"a"}}
+	options := ReleaseOptions{Hostnames: []string{"a"}}
 	p := held()
-	Release(p, letting)
+	Release(p, options)
 	p.Spec.Affinity.NodeAffinity.PreferredDuringSchedulingIgnoredDuringExecution[1].Preference.MatchExpressions[0].Values[0] = "b"
-	if letting.Hostnames[0] != "a" {
-		t.Errorf("%+v changed with a pod", letting)
+	if options.Hostnames[0] != "a" {
+		t.Errorf("%+v changed with a pod", options)
 	}
 }

@@ -79,10 +79,10 @@ func Lift(obj client.Object, mark v1alpha1.ReleaseMark) bool {
 	_, lifted := obj.GetLabels()[v1alpha1.LabelHeld]
 	switch o := obj.(type) {
 	case *corev1.Pod:
-		lifted = Release(o, Letting{Mark: mark}) || Unkeep(o) || lifted
+		lifted = Release(o, ReleaseOptions{Mark: mark}) || Unkeep(o) || lifted
 	case *corev1.Node:
 		if NodeHeld(o) {
-			LetNode(o, mark)
+			ReleaseNode(o, mark)
 			lifted = true
 		}
 	case *appsv1.Deployment:

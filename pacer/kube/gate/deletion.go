@@ -40,8 +40,8 @@ func KeepByPolicy(p *corev1.Pod) { p.Labels = put(p.Labels, v1alpha1.LabelFailin
 // KeptByPolicy reports whether the API server does so.
 func KeptByPolicy(p *corev1.Pod) bool { return Kept(p) && p.Labels[v1alpha1.LabelFailing] != "" }
 
-// LetDelete marks a pod whose deletion passes from now on.
-func LetDelete(p *corev1.Pod, mark v1alpha1.DeletionMark) {
+// AllowDeletion marks a pod whose deletion passes from now on.
+func AllowDeletion(p *corev1.Pod, mark v1alpha1.DeletionMark) {
 	unmark(p)
 	mark.State = v1alpha1.DeletionReleased
 	p.Annotations = put(p.Annotations, v1alpha1.AnnotationDeletion, mark.String())

@@ -24,10 +24,10 @@ const (
 	defaultDeadline int32 = 600
 )
 
-// Impose changes a Deployment while its pods are held: it keeps old pods until new ones are ready, and gives the
+// Override changes a Deployment while its pods are held: it keeps old pods until new ones are ready, and gives the
 // rollout more time. It saves the user's values on the Deployment. With strategy it changes maxUnavailable and
 // maxSurge too. deadline is the new progressDeadlineSeconds; nil: Lifted.
-func Impose(d *appsv1.Deployment, strategy bool, deadline *int32) {
+func Override(d *appsv1.Deployment, strategy bool, deadline *int32) {
 	var saved Saved
 	if r := d.Spec.Strategy.RollingUpdate; strategy && r != nil {
 		saved.MaxUnavailable = cmp.Or(r.MaxUnavailable, new(intstr.FromString(defaultBound)))
@@ -244,19 +244,19 @@ func Ask(d *appsv1.Deployment, over Over, deadline *int32) {
 	saved.write(d)
 }
 
-// AskToImpose writes on a Deployment that its new pods have to wait in the middle of a rollout. Follow then does what
+// RequestOverride writes on a Deployment that its new pods have to wait in the middle of a rollout. Follow then does what
 // Impose does.
-func AskToImpose(d *appsv1.Deployment) { Saved{Begin: true}.write(d) }
+func RequestOverride(d *appsv1.Deployment) { Saved{Begin: true}.write(d) }
 
-// Obey does what Ask or AskToImpose wrote on a Deployment. It reports whether anything changed.
-func Obey(d *appsv1.Deployment) bool {
+// ApplyRequest does what Ask or RequestOverride wrote on a Deployment. It reports whether anything changed.
+func ApplyRequest(d *appsv1.Deployment) bool {
 	saved, ok := SavedOf(d)
 	if !ok {
 		return false
 	}
 	if saved.Begin {
 		unmark(d)
-		Impose(d, true, nil)
+		Override(d, true, nil)
 		return true
 	}
 	before := d.DeepCopy()

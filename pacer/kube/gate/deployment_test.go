@@ -7,13 +7,13 @@ import (
 )
 
 // Without the webhook, as during an uninstall, the controller writes twice. The second write meets a conflict if the Deployment
-// controller is faster, and the next turn asks again.
+// controller is faster, and the next cycle asks again.
 func TestADeadlineThatPaceSetNeverBecomesTheUsers(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		over     Over
 		deadline *int32
-		edit     int32 // what the user writes between the two turns
+		edit     int32 // what the user writes between the two cycles
 		want     int32
 	}{
 		"the rollout is complete": {over: OverAll, want: 600},
@@ -22,13 +22,13 @@ func TestADeadlineThatPaceSetNeverBecomesTheUsers(t *testing.T) {
 		"the user edits it":       {over: OverAll, edit: 900, want: 900},
 	} {
 		d := &appsv1.Deployment{Spec: appsv1.DeploymentSpec{ProgressDeadlineSeconds: new(int32(600))}}
-		Impose(d, false, new(int32(612)))
+		Override(d, false, new(int32(612)))
 		Ask(d, c.over, c.deadline)
 		if c.edit > 0 {
 			d.Spec.ProgressDeadlineSeconds = &c.edit
 		}
 		Ask(d, c.over, c.deadline)
-		Obey(d)
+		ApplyRequest(d)
 		if saved, _ := SavedOf(d); saved.Replaced != nil {
 			t.Errorf("%s: the replaced deadline is still saved: %s", name, saved)
 		}

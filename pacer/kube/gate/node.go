@@ -28,8 +28,8 @@ func HoldNode(n *corev1.Node, until time.Time) bool {
 	return true
 }
 
-// LetNode takes our taint and marks off a node, if it has them, and marks it as released.
-func LetNode(n *corev1.Node, mark v1alpha1.ReleaseMark) {
+// ReleaseNode takes our taint and marks off a node, if it has them, and marks it as released.
+func ReleaseNode(n *corev1.Node, mark v1alpha1.ReleaseMark) {
 	untaint(n)
 	unmark(n)
 	n.Annotations = put(n.Annotations, v1alpha1.AnnotationRelease, mark.String())

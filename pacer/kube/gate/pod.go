@@ -35,9 +35,9 @@ func Pass(p *corev1.Pod, now time.Time, reason string) {
 	p.Annotations = put(p.Annotations, v1alpha1.AnnotationRelease, v1alpha1.ReleaseMark{Time: now, Reason: reason}.String())
 }
 
-// Anew removes from a new pod what Pace wrote on another one. People save the manifest of a running pod, or make a
+// StripMarks removes from a new pod what Pace wrote on another one. People save the manifest of a running pod, or make a
 // template of it, and copy our marks with it. What people write on pods stays.
-func Anew(p *corev1.Pod) {
+func StripMarks(p *corev1.Pod) {
 	p.Spec.Affinity = Affinity(p)
 	ungate(p)
 	unmark(p)
@@ -55,15 +55,16 @@ func Packed(p *corev1.Pod) bool {
 	return mark.Placed() && !mark.Unpacked
 }
 
-// Letting is what a release writes on a pod.
-type Letting struct {
+// ReleaseOptions is what a release writes on a pod.
+type ReleaseOptions struct {
 	Mark v1alpha1.ReleaseMark
 	// Hostnames are labels of the nodes that the pod prefers, the best first.
 	Hostnames []string
-	// Node is the name of the first one. Only says that no preference would bring the pod there: see [Nominate].
-	Node string
-	// First gives the first hostname more weight.
-	First, Only bool
+	// Node is the name of the first one, and First gives it more weight.
+	Node  string
+	First bool
+	// Nominate says that a preference is too weak to bring the pod there. The caller then calls the function of that name.
+	Nominate bool
 	// Excluded are labels of the nodes that the pod avoids. Hostnames do not count then.
 	Excluded []string
 	// Wave is the name of the pod's wave, or empty.
@@ -74,7 +75,7 @@ type Letting struct {
 
 // Release takes our gate off a pod, marks it as released and adds its nodes to the node affinity. It returns false if
 // the pod does not have our gate.
-func Release(p *corev1.Pod, l Letting) bool {
+func Release(p *corev1.Pod, l ReleaseOptions) bool {
 	if ungate(p) == 0 {
 		return false
 	}

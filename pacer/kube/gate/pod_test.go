@@ -57,7 +57,7 @@ func TestReleaseKeepsWhatOthersWrote(t *testing.T) {
 			PreferredDuringSchedulingIgnoredDuringExecution: []corev1.PreferredSchedulingTerm{theirs}}}
 	})
 	mark := v1alpha1.ReleaseMark{Decision: "d1", Time: start, Reason: "Budget"}
-	if !Release(p, Letting{Mark: mark, Hostnames: []string{"h1", "h2"}, Wave: "2"}) {
+	if !Release(p, ReleaseOptions{Mark: mark, Hostnames: []string{"h1", "h2"}, Wave: "2"}) {
 		t.Fatal("nothing was released")
 	}
 	if diff := cmp.Diff(foreign(), p.Spec.SchedulingGates); diff != "" {
@@ -74,7 +74,7 @@ func TestReleaseKeepsWhatOthersWrote(t *testing.T) {
 	if got := ReleasedAt(p); !got.Equal(start) {
 		t.Errorf("released at %v, want %v", got, start)
 	}
-	if Release(p, Letting{Mark: mark}) {
+	if Release(p, ReleaseOptions{Mark: mark}) {
 		t.Error("a pod that is not held was released again")
 	}
 }
@@ -82,7 +82,7 @@ func TestReleaseKeepsWhatOthersWrote(t *testing.T) {
 func TestAnAffinityTermNamesFiftyNodesAtMost(t *testing.T) {
 	t.Parallel()
 	p := held()
-	Release(p, Letting{Hostnames: make([]string, 80)})
+	Release(p, ReleaseOptions{Hostnames: make([]string, 80)})
 	terms := p.Spec.Affinity.NodeAffinity.PreferredDuringSchedulingIgnoredDuringExecution
 	if n := len(terms[1].Preference.MatchExpressions[0].Values); n != MaxHostnames {
 		t.Errorf("%d names, want %d", n, MaxHostnames)
@@ -101,13 +101,13 @@ func TestAPodFromASavedManifestIsNeitherHeldNorSentAnywhere(t *testing.T) {
 	want := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web", Labels: map[string]string{}, Annotations: map[string]string{}}}
 	theirs(want)
 	preferring, edited := held(theirs), held(theirs)
-	letting := Letting{Mark: v1alpha1.ReleaseMark{Time: start}, Hostnames: []string{"a", "b"}, First: true, Wave: "1"}
-	Release(preferring, letting)
-	Release(edited, letting)
+	options := ReleaseOptions{Mark: v1alpha1.ReleaseMark{Time: start}, Hostnames: []string{"a", "b"}, First: true, Wave: "1"}
+	Release(preferring, options)
+	Release(edited, options)
 	edited.Spec.Affinity = want.Spec.Affinity.DeepCopy() // somebody knew that there is no node "a"
 	for name, p := range map[string]*corev1.Pod{"held": held(theirs), "with nodes that it prefers": preferring, "edited since": edited} {
 		delete(p.Annotations, v1alpha1.AnnotationSeen) // Hold writes it again
-		if Anew(p); !cmp.Equal(want, p) {
+		if StripMarks(p); !cmp.Equal(want, p) {
 			t.Errorf("saved %s (-want +got):\n%s", name, cmp.Diff(want, p))
 		}
 	}
@@ -121,7 +121,7 @@ func TestAReleaseKeepsTheDeletionCostOfTheOwner(t *testing.T) {
 		if own != "" {
 			pod.Annotations[corev1.PodDeletionCost] = own
 		}
-		if Release(pod, Letting{DeletionCost: -2}); pod.Annotations[corev1.PodDeletionCost] != want {
+		if Release(pod, ReleaseOptions{DeletionCost: -2}); pod.Annotations[corev1.PodDeletionCost] != want {
 			t.Errorf("with the cost %q, the annotations become %v, want the cost %s", own, pod.Annotations, want)
 		}
 	}

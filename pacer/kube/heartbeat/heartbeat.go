@@ -122,8 +122,8 @@ func (w *Watch) Gone(now time.Time) (since time.Time, gone bool) {
 	return now.Add(-silent), silent >= Gone
 }
 
-// Every is the least time between two renewals. The controller takes a turn at least every 5 s, so a heartbeat is
-// never older than 10 s while turns complete.
+// Every is the least time between two renewals. The controller runs a cycle at least every 5 s, so a heartbeat is
+// never older than 10 s while cycles complete.
 const Every = 3 * time.Second
 
 // Writer renews a Lease. It is not safe for concurrent use.

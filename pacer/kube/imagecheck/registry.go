@@ -176,10 +176,10 @@ func (u *Use) Digest() core.Image {
 	return u.Copies[0].Digest
 }
 
-// Believed reports whether a kubelet would also be told that there is no such image. That is so if it asks the same
+// AppliesToKubelets reports whether a kubelet would also be told that there is no such image. That is so if it asks the same
 // registry, as the same identity and through no mirror: some registries hide what a client may not see. Others
 // throttle with such an answer, but then pulls fail too.
-func Believed(image ruleset.Budgeted, b *v1alpha1.PullBudget) bool {
+func AppliesToKubelets(image ruleset.Budgeted, b *v1alpha1.PullBudget) bool {
 	sameRegistry := len(b.Spec.Mirrors) == 0 && strings.HasPrefix(string(image.Image), inspect.Host(b.Spec.Registry)+"/")
 	return AsksAsKubelet(image, b) && sameRegistry && !slices.ContainsFunc(b.Status.Accounts, pullsFail)
 }

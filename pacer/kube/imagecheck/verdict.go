@@ -40,8 +40,8 @@ type Verdict struct {
 // Evidence is all that is known about a [Use].
 type Evidence struct {
 	Registry RegistryAnswer
-	// Believed says that a kubelet would get the same reply if that is Missing.
-	Believed bool
+	// AppliesToKubelets says that a kubelet would get the same reply if that is Missing.
+	AppliesToKubelets bool
 	// OtherLogin says that the registry was asked with credentials that say nothing about those of the pods.
 	OtherLogin bool
 	// WasPublic says that the registry has served the image to an anonymous client before.
@@ -110,7 +110,7 @@ func judgePulled(use *Use, e Evidence, direct Verdict) Verdict {
 	switch reply := e.Registry.Reply; {
 	case reply == Obsolete:
 		return direct
-	case reply == Missing && (e.Believed || !use.HasPullSecrets):
+	case reply == Missing && (e.AppliesToKubelets || !use.HasPullSecrets):
 		return unsure("the registry says that the image does not exist, but a node has pulled it, from a mirror or with its own credentials")
 	case reply == Serves, isPinned(use.Key.Image):
 		return Verdict{}
@@ -137,7 +137,7 @@ func judgeRegistry(use *Use, e Evidence) Verdict {
 		return unsure("it exists, but it is private, and the pods' credentials were not tried")
 	case reply == Serves, reply == Obsolete:
 		return Verdict{}
-	case reply == Missing && e.Believed:
+	case reply == Missing && e.AppliesToKubelets:
 		return Verdict{State: Lost, Cause: feedback.NotFound, ForAll: true}
 	case reply == Denied:
 		return Verdict{State: Lost, Cause: feedback.Auth}

@@ -104,7 +104,7 @@ func PrePullPod(standIn *corev1.Pod, mark v1alpha1.ReleaseMark) *corev1.Pod {
 	pod.UID = ""
 	pod.CreationTimestamp = metav1.Time{}
 	pod.Spec.NodeName = TargetOf(pod)
-	gate.Release(pod, gate.Letting{Mark: mark})
+	gate.Release(pod, gate.ReleaseOptions{Mark: mark})
 	delete(pod.Annotations, v1alpha1.AnnotationHoldUntil)
 	return pod
 }

@@ -121,9 +121,9 @@ func HasPersistentStorage(p *corev1.Pod) bool {
 	})
 }
 
-// FillsRoom reports whether a pod uses any room that there is. Others may find none although there
+// FillsCapacity reports whether a pod uses any capacity that there is. Others may find none although there
 // is some, and have an autoscaler add a node.
-func FillsRoom(p *corev1.Pod) bool {
+func FillsCapacity(p *corev1.Pod) bool {
 	rules := SpreadOf(p, p.Spec.Affinity, nil)
 	return !rules.Unpredictable && !rules.OncePerNode && !rules.EachZone && rules.MaxSkew == 0
 }

@@ -73,7 +73,7 @@ func Pod(hash string, i int, edit ...func(*corev1.Pod)) *corev1.Pod {
 	return p
 }
 
-func Ungated(p *corev1.Pod) { gate.Release(p, gate.Letting{}) }
+func Ungated(p *corev1.Pod) { gate.Release(p, gate.ReleaseOptions{}) }
 
 func Bound(node string) func(*corev1.Pod) {
 	return func(p *corev1.Pod) {
@@ -190,6 +190,6 @@ func HeldDeployment(edit ...func(*appsv1.Deployment)) *appsv1.Deployment {
 		d.Spec.Template.Spec.Containers = Pod("b", 0).Spec.Containers
 		d.Annotations = map[string]string{"deployment.kubernetes.io/revision": "2"}
 		d.Status.Conditions[0].LastUpdateTime = metav1.NewTime(Start)
-		gate.Impose(d, true, nil)
+		gate.Override(d, true, nil)
 	}}, edit...)...)
 }

@@ -16,7 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// NewCache returns a cache whose options have a transform that turns every pod into a [Pod]. Get and List unpack them. The
+// NewCache returns a cache whose options have a transform that cycles every pod into a [Pod]. Get and List unpack them. The
 // handlers of its informer get them packed.
 func NewCache(config *rest.Config, options cache.Options) (cache.Cache, error) {
 	inner, err := cache.New(config, options)

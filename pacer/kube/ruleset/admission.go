@@ -40,8 +40,8 @@ type Verdict struct {
 	// is Shadow, and MaxHold is how long it would have it.
 	Hold    bool
 	MaxHold time.Duration
-	// Lead says that the pod gets our gate although it does not wait. The next turn removes the
-	// gate and sends the pod to nodes that have its image. If no turn comes, the gate goes after
+	// Lead says that the pod gets our gate although it does not wait. The next cycle removes the
+	// gate and sends the pod to nodes that have its image. If no cycle comes, the gate goes after
 	// MaxHold.
 	Lead bool
 	// Pause says that the rollout of its Deployment must be paused before its first pod.
@@ -96,7 +96,7 @@ func (r *Rules) judge(c Case, holdable bool) Verdict {
 	case len(r.Budgeted(&c.Pod.Spec, c.Namespace.Labels)) == 0:
 		return Verdict{Reason: core.NoBudget}
 	}
-	v := Verdict{Reason: core.Excluded, Lead: true, MaxHold: intake.LeadWithin}
+	v := Verdict{Reason: core.Excluded, Lead: true, MaxHold: intake.PlacedWithin}
 	if r.leadsRecreated(c, policy) {
 		v.Reason = core.Recreate
 	} else if holdable {
@@ -124,7 +124,7 @@ func (r *Rules) JudgeReplacement(c Case) (v Verdict, gated bool) {
 	if policy == nil || policy.Spec.Mode != v1alpha1.Enforce || c.Deployment != nil && !HoldsDeletions(r, c.Deployment, c.Namespace) {
 		return Verdict{}, false
 	}
-	v = Verdict{Reason: core.Excluded, Lead: true, MaxHold: intake.LeadWithin}
+	v = Verdict{Reason: core.Excluded, Lead: true, MaxHold: intake.PlacedWithin}
 	if c.Deployment != nil && !workload.Recreates(c.Deployment) {
 		v.MaxHold += policy.Spec.HoldFor(policy.ClassOf(c.Pod))
 	}
@@ -140,7 +140,7 @@ func (r *Rules) JudgeMoved(c Case) (v Verdict, gated bool) {
 	if v = r.Judge(c); v.Hold || v.Lead { // it may as well belong to a scale-up, which waits as usual
 		return v, true
 	}
-	return Verdict{Reason: core.Excluded, Lead: true, MaxHold: intake.LeadWithin}, true
+	return Verdict{Reason: core.Excluded, Lead: true, MaxHold: intake.PlacedWithin}, true
 }
 
 // judgeHold decides about a pod that can be held, and that the policy selects.
@@ -160,7 +160,7 @@ func (r *Rules) judgeHold(c Case, policy *Policy) Verdict {
 }
 
 // MayPass reports whether a pod with this verdict starts without a gate after all if its limits are far, or its images
-// are on every node. Waves, a person's pause and a PrePull need turns.
+// are on every node. Waves, a person's pause and a PrePull need a scheduling cycle.
 func (r *Rules) MayPass(c Case, v Verdict) bool {
 	if !v.Hold && !v.Lead || inspect.OnlyPulls(c.Pod) || c.isPaused() {
 		return false
@@ -246,7 +246,7 @@ func (p *Policy) OnlyPlaces(pod *corev1.Pod) bool {
 	if metav1.GetControllerOfNoCopy(pod) == nil && workload.OwnerOf(pod).Kind == workload.PodKind && p != nil && p.Spec.Maps(pod.Spec.PriorityClassName) {
 		return false
 	}
-	return workload.KindOf(workload.OwnerOf(pod).Kind).Hold == workload.Led || HasUnknownDeadline(pod)
+	return workload.KindOf(workload.OwnerOf(pod).Kind).Hold == workload.PlacedOnly || HasUnknownDeadline(pod)
 }
 
 // HasUnknownDeadline reports whether a program that Pace does not know waits for a pod. That is its owner, such as a Tekton TaskRun or

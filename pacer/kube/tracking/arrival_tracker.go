@@ -78,7 +78,7 @@ func (t *arrivalTracker) exemptNode(now time.Time, n *corev1.Node, reason core.R
 	}
 }
 
-// setReleasing implements [Tracker.LeavingNode].
+// setReleasing implements [Tracker.MarkNodeReleasing].
 func (t *arrivalTracker) setReleasing(n *corev1.Node, leaving bool) {
 	if a := t.arrivals.byNode[core.NodeID(n.Name)]; a != nil {
 		a.releasing = leaving

@@ -16,7 +16,7 @@ import (
 )
 
 // BenchmarkNodesJoin adds 500 nodes to a cluster of 5,000 with 20 DaemonSets, decides, and chooses
-// the nodes to hold. It is the most that one turn may see.
+// the nodes to hold. It is the most that one cycle may see.
 func BenchmarkNodesJoin(b *testing.B) {
 	rules, err := ruleset.NewRules([]v1alpha1.PullBudget{kubetest.Budget("hub", "docker.io")},
 		[]v1alpha1.PacePolicy{kubetest.Policy("default", func(p *v1alpha1.PacePolicy) { p.Spec.Nodes = &v1alpha1.Nodes{Hold: true} })})

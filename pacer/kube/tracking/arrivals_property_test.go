@@ -138,8 +138,8 @@ func (s *scaleUps) register() {
 	}
 }
 
-// turn does what the controller does in one turn.
-func (s *scaleUps) turn() {
+// cycle does what the controller does in one cycle.
+func (s *scaleUps) cycle() {
 	s.observe(s.tr.Advance(s.now))
 	d := s.e.Decide(s.now)
 	hold, pass := s.tr.Waiting(d)
@@ -162,15 +162,15 @@ func (s *scaleUps) turn() {
 		}
 		s.observe(s.tr.ExemptNode(s.now, w.Node, core.Excluded))
 	}
-	for _, loose := range s.tr.LooseNodes(s.now) {
-		let[loose.Node.Name] = engine.Release{Reason: loose.Reason}
+	for _, stale := range s.tr.NodesWithStaleMarks(s.now) {
+		let[stale.Node.Name] = engine.Release{Reason: stale.Reason}
 	}
 	for _, name := range slices.Sorted(maps.Keys(let)) {
 		n := s.nodes[name]
 		s.observe([]engine.Event{{Released: new(let[name].Booking(inspect.NodePodID(n), d.ID))}})
-		s.tr.LeavingNode(n, true)
+		s.tr.MarkNodeReleasing(n, true)
 		s.edit(name, func(n *corev1.Node) {
-			gate.LetNode(n, v1alpha1.ReleaseMark{Decision: d.ID, Time: s.now, Reason: string(let[name].Reason)})
+			gate.ReleaseNode(n, v1alpha1.ReleaseMark{Decision: d.ID, Time: s.now, Reason: string(let[name].Reason)})
 		})
 	}
 }
@@ -203,7 +203,7 @@ func (s *scaleUps) actions() map[string]func(*rapid.T) {
 	return map[string]func(*rapid.T){
 		"claim":    func(*rapid.T) { s.claim() },
 		"register": func(*rapid.T) { s.register() },
-		"turn":     func(*rapid.T) { s.turn() },
+		"turn":     func(*rapid.T) { s.cycle() },
 		"time": func(t *rapid.T) {
 			s.now = s.now.Add(time.Duration(rapid.IntRange(1, 90).Draw(t, "seconds")) * time.Second)
 		},
@@ -276,7 +276,7 @@ func TestNodesComeAndGo(t *testing.T) {
 		t.Repeat(s.actions())
 		for range 40 {
 			s.now = s.now.Add(time.Minute)
-			s.turn()
+			s.cycle()
 			for _, name := range slices.Sorted(maps.Keys(s.nodes)) {
 				if n := s.nodes[name]; isFree(n) {
 					s.start(name)
@@ -288,7 +288,7 @@ func TestNodesComeAndGo(t *testing.T) {
 			s.observe(s.tr.NodeClaimGone(name))
 		}
 		s.now = s.now.Add(time.Hour)
-		s.turn()
+		s.cycle()
 		for name, n := range s.nodes {
 			if gate.NodeHeld(n) || n.Labels[v1alpha1.LabelHeld] != "" {
 				t.Errorf("node %s is held for ever: %v", name, n.Annotations)

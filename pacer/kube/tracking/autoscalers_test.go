@@ -73,7 +73,7 @@ func (g *growing) expect(when string, want onTheirWay) {
 	g.t.Helper()
 	var got onTheirWay
 	if growth := g.pool().Growth; growth != nil {
-		got = onTheirWay{Served: growth.Announced || growth.Counted, Requested: growth.Requested, Coming: g.group.Room.Coming}
+		got = onTheirWay{Served: growth.Announced || growth.Counted, Requested: growth.Requested, Coming: g.group.Capacity.Coming}
 	}
 	if got != want {
 		g.t.Errorf("%s: got %+v, want %+v", when, got, want)
@@ -184,8 +184,8 @@ func TestANodeClaimIsCountedFromItsRequestUntilItsNodeHasStarted(t *testing.T) {
 			g.expect("it keeps the taint for too long", onTheirWay{Served: true})
 
 			g.see(g.Node(kubetest.Start, kubetest.Node("n7", withCPUs("4"), joining, withLabel(labelCapacityType, "spot"), func(n *corev1.Node) { n.Spec.Taints = nil })))
-			if room := g.group.Room; room.Pods == 0 || room.Coming > 0 {
-				t.Errorf("room %+v, want some on a node that has started", room)
+			if capacity := g.group.Capacity; capacity.Pods == 0 || capacity.Coming > 0 {
+				t.Errorf("room %+v, want some on a node that has started", capacity)
 			}
 		})
 	}
@@ -281,7 +281,7 @@ func TestPerNodeGoesByWhatTheAutoscalerAdds(t *testing.T) {
 	g := makeGrowing(t)
 	expect := func(when string, want int) {
 		t.Helper()
-		if got := g.group.Room.PerNode; got != want {
+		if got := g.group.Capacity.PerNode; got != want {
 			t.Errorf("%s: %d pods on a new node, want %d", when, got, want)
 		}
 	}
@@ -298,12 +298,12 @@ func TestPerNodeGoesByWhatTheAutoscalerAdds(t *testing.T) {
 	expect("a node group has a node with 16 CPUs", 15)
 }
 
-func TestRoomFollowsANodeThatLeavesItsPool(t *testing.T) {
+func TestCapacityFollowsANodeThatLeavesItsPool(t *testing.T) {
 	t.Parallel()
 	g := makeGrowing(t)
 	g.see(g.NodePool(kubetest.Start, kubetest.NodePool("general", nil)), g.Node(kubetest.Start, kubetest.Node("a", withCPUs("4"))), g.Node(kubetest.Start, kubetest.Node("b", withCPUs("4"))))
 	g.see(g.Node(kubetest.Start, kubetest.Node("b", withCPUs("4"), withTaint("dedicated"))))
-	if got := g.group.Room.Pods; got != 4 {
+	if got := g.group.Capacity.Pods; got != 4 {
 		t.Errorf("room for %d pods, want the 4 of the node without a taint", got)
 	}
 }

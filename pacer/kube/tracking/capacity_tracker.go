@@ -60,22 +60,22 @@ func (t *capacityTracker) announceGroupCapacity() {
 	if poolsChanged {
 		clear(t.addedSize)
 	}
-	rooms := map[core.PoolID]poolCapacity{}
+	capacities := map[core.PoolID]poolCapacity{}
 	for _, g := range inspect.InOrder(t.groups.byID) {
 		next := g.announced
-		next.Room = nil
+		next.Capacity = nil
 		p := t.pools.byID[g.announced.Pool]
 		grows := p != nil && p.growth != nil
 		if grows && (len(g.gated) > 0 || g.hasUnplaced()) {
-			left, ok := rooms[g.announced.Pool]
+			left, ok := capacities[g.announced.Pool]
 			if !ok {
 				left = t.capacityOf(p)
-				rooms[g.announced.Pool] = left
+				capacities[g.announced.Pool] = left
 			}
-			next.Room = intake.RoomSoon(left.open, left.coming, g.announced.Size)
-			next.Room.PerNode = left.newNode.Takes(g.announced.Size)
+			next.Capacity = intake.CapacitySoon(left.open, left.coming, g.announced.Size)
+			next.Capacity.PerNode = left.newNode.Takes(g.announced.Size)
 		}
-		if update(&g.announced.Room, next.Room) {
+		if update(&g.announced.Capacity, next.Capacity) {
 			t.events.emit(engine.Event{Group: &next})
 		}
 	}

@@ -36,7 +36,7 @@ func TestChooseTakesTheOldestThatOnlyWeHold(t *testing.T) {
 	if diff := cmp.Diff([]string{"web-v1-2", "web-v1-3"}, names(engine.Release{Group: group, Count: 2})); diff != "" {
 		t.Errorf("oldest two (-want +got):\n%s", diff)
 	}
-	tr.Leaving(inspect.PodID(kubetest.Pod("v1", 2)), true)
+	tr.MarkReleasing(inspect.PodID(kubetest.Pod("v1", 2)), true)
 	if diff := cmp.Diff([]string{"web-v1-3"}, names(engine.Release{Group: group, Count: 1})); diff != "" {
 		t.Errorf("after one left (-want +got):\n%s", diff)
 	}
@@ -57,7 +57,7 @@ func TestNoPodGoesForTwoReleasesOfADecision(t *testing.T) {
 	}
 	named := inspect.PodID(kubetest.Pod("v1", 1))
 	d := engine.Decision{Releases: []engine.Release{{Group: group, Count: 2, Node: "n1"}, {Group: group, Count: 1, Pods: []core.PodID{named}}, {Group: group, Count: 4, Node: "n2"}}}
-	choose := tr.Choosing(d, map[core.PodID]bool{inspect.PodID(kubetest.Pod("v1", 0)): true})
+	choose := tr.PodChooser(d, map[core.PodID]bool{inspect.PodID(kubetest.Pod("v1", 0)): true})
 	var got [][]string
 	for _, r := range d.Releases {
 		var names []string

@@ -47,13 +47,13 @@ func TestWhatIsKnownOfAnAlteredDeployment(t *testing.T) {
 	}
 	copied := func(rs *appsv1.ReplicaSet) { rs.Annotations[v1alpha1.AnnotationSaved] = `{"maxUnavailable":1}` }
 	type known struct {
-		May, Seen, Held, Coming, NoRoom bool
-		Released                        time.Duration
-		Sets, Copies                    int
+		May, Seen, Held, Coming, NoCapacity bool
+		Released                            time.Duration
+		Sets, Copies                        int
 	}
 	freed := func(age time.Duration) func(*corev1.Pod) {
 		return func(p *corev1.Pod) {
-			gate.Release(p, gate.Letting{Mark: v1alpha1.ReleaseMark{Time: kubetest.Start.Add(age)}})
+			gate.Release(p, gate.ReleaseOptions{Mark: v1alpha1.ReleaseMark{Time: kubetest.Start.Add(age)}})
 		}
 	}
 	unschedulable := func(p *corev1.Pod) {
@@ -70,10 +70,10 @@ func TestWhatIsKnownOfAnAlteredDeployment(t *testing.T) {
 		"not observed yet":         {deployment: kubetest.HeldDeployment(func(d *appsv1.Deployment) { d.Generation = 7 }), sets: []*appsv1.ReplicaSet{set("a", 1, 4), set("b", 2, 1)}, want: known{May: true}},
 		"its set is of a template before": {deployment: kubetest.HeldDeployment(func(d *appsv1.Deployment) { d.Spec.Template.Spec.Containers = kubetest.Pod("c", 0).Spec.Containers }),
 			sets: []*appsv1.ReplicaSet{set("a", 1, 4), set("b", 2, 1)}, want: known{May: true}},
-		"pods are not made yet":     {deployment: kubetest.HeldDeployment(), sets: []*appsv1.ReplicaSet{set("a", 1, 4), set("b", 2, 1)}, want: known{May: true, Seen: true, Coming: true, NoRoom: true}},
+		"pods are not made yet":     {deployment: kubetest.HeldDeployment(), sets: []*appsv1.ReplicaSet{set("a", 1, 4), set("b", 2, 1)}, want: known{May: true, Seen: true, Coming: true, NoCapacity: true}},
 		"a pod is held":             {deployment: kubetest.HeldDeployment(), sets: []*appsv1.ReplicaSet{set("b", 2, 1)}, pods: []*corev1.Pod{kubetest.Pod("b", 1)}, want: known{May: true, Held: true}},
 		"let go, more to come":      {deployment: kubetest.HeldDeployment(), sets: []*appsv1.ReplicaSet{set("b", 2, 2)}, pods: []*corev1.Pod{kubetest.Pod("b", 1, freed(7)), kubetest.Pod("b", 2, freed(5))}, want: known{May: true, Seen: true, Coming: true, Released: 7}},
-		"let go, fits nowhere":      {deployment: kubetest.HeldDeployment(), sets: []*appsv1.ReplicaSet{set("b", 2, 1)}, pods: []*corev1.Pod{kubetest.Pod("b", 1, freed(7), unschedulable)}, want: known{May: true, Seen: true, Coming: true, NoRoom: true, Released: 7}},
+		"let go, fits nowhere":      {deployment: kubetest.HeldDeployment(), sets: []*appsv1.ReplicaSet{set("b", 2, 1)}, pods: []*corev1.Pod{kubetest.Pod("b", 1, freed(7), unschedulable)}, want: known{May: true, Seen: true, Coming: true, NoCapacity: true, Released: 7}},
 		"copies belong to it":       {deployment: kubetest.HeldDeployment(), sets: []*appsv1.ReplicaSet{set("a", 1, 0, copied), set("b", 2, 0, copied)}, want: known{May: true, Seen: true, Coming: true, Sets: 2}},
 		"copies of nothing":         {deployment: kubetest.Deployment(4, true), sets: []*appsv1.ReplicaSet{set("a", 1, 0, copied), set("b", 2, 0)}, want: known{Copies: 1}},
 		"namespace is switched off": {deployment: kubetest.HeldDeployment(), namespace: func(n *corev1.Namespace) { n.Annotations = map[string]string{v1alpha1.AnnotationPace: "off"} }, want: known{}},
@@ -97,7 +97,7 @@ func TestWhatIsKnownOfAnAlteredDeployment(t *testing.T) {
 			}
 			got := known{Copies: len(tr.Copies())}
 			for _, a := range tr.Altered() {
-				got.May, got.Seen, got.Held, got.Coming, got.NoRoom, got.Sets = a.May, a.Seen, a.Held, a.Coming, a.NoRoom, len(a.Sets)
+				got.May, got.Seen, got.Held, got.Coming, got.NoCapacity, got.Sets = a.May, a.Seen, a.Held, a.Coming, a.NoCapacity, len(a.Sets)
 				if !a.Released.IsZero() {
 					got.Released = a.Released.Sub(kubetest.Start)
 				}

@@ -238,14 +238,14 @@ func TestAnEventTellsWhatABackOffLost(t *testing.T) {
 	tr := makeTracker(t)
 	pod := kubetest.Pod("v1", 1, kubetest.Bound("n1"), kubetest.Waiting("ImagePullBackOff", `Back-off pulling image "a"`))
 	tr.Pod(kubetest.Start, pod)
-	asked := tr.Wordless(kubetest.Start, 5)
+	asked := tr.FailingWithoutCause(kubetest.Start, 5)
 	if len(asked) != 1 || inspect.PodID(asked[0]) != inspect.PodID(pod) {
 		t.Fatalf("asked for %d pods, want the one whose cause is lost", len(asked))
 	}
-	if again := tr.Wordless(kubetest.Start.Add(askEvery-1), 5); len(again) != 0 {
+	if again := tr.FailingWithoutCause(kubetest.Start.Add(askEvery-1), 5); len(again) != 0 {
 		t.Error("asked for it again at once")
 	}
-	if again := tr.Wordless(kubetest.Start.Add(askEvery), 5); len(again) != 1 {
+	if again := tr.FailingWithoutCause(kubetest.Start.Add(askEvery), 5); len(again) != 1 {
 		t.Error("not asked for it again after a while")
 	}
 	hint := Hint{Pod: inspect.PodID(pod), Container: "app", Message: "Failed to pull image \"a\": " + missing}
@@ -255,7 +255,7 @@ func TestAnEventTellsWhatABackOffLost(t *testing.T) {
 	if got := failedOf(tr.Hint(kubetest.Start.Add(time.Second), hint)); len(got) != 0 {
 		t.Errorf("the same hint told %v again", got)
 	}
-	if len(tr.Wordless(kubetest.Start.Add(time.Hour), 5)) != 0 {
+	if len(tr.FailingWithoutCause(kubetest.Start.Add(time.Hour), 5)) != 0 {
 		t.Error("asked for words that are known")
 	}
 	if got := tr.Hint(kubetest.Start, Hint{Pod: core.PodID("gone"), Container: "app", Message: missing}); got != nil {

@@ -28,8 +28,8 @@ func (t *Tracker) Group(id core.GroupID) (engine.Group, bool) {
 	return engine.Group{}, false
 }
 
-// LackOnlyRoom returns the workloads whose rollout waits for nodes and not for quota; see [engine.Hold.Rest].
-func (t *Tracker) LackOnlyRoom(holds []engine.Hold) map[workload.Owner]bool {
+// LackOnlyCapacity returns the workloads whose rollout waits for nodes and not for quota; see [engine.Hold.Rest].
+func (t *Tracker) LackOnlyCapacity(holds []engine.Hold) map[workload.Owner]bool {
 	owners := map[workload.Owner]bool{}
 	for i := range holds {
 		if g := t.groups.byID[holds[i].Group]; holds[i].Rest && g != nil {
@@ -256,9 +256,9 @@ func (t *Tracker) AwaitsPredecessor(p *corev1.Pod) bool {
 	return known != nil && known.awaitsPredecessor
 }
 
-// Choosing returns a function that chooses the pods of each release of a decision, like Choose. It
+// PodChooser returns a function that chooses the pods of each release of a decision, like Choose. It
 // never returns a pod twice, nor one that goes anyway.
-func (t *Tracker) Choosing(d engine.Decision, released map[core.PodID]bool) func(engine.Release) []*corev1.Pod {
+func (t *Tracker) PodChooser(d engine.Decision, released map[core.PodID]bool) func(engine.Release) []*corev1.Pod {
 	namedPods := map[core.PodID]bool{}
 	remaining := map[core.GroupID][]*corev1.Pod{}
 	for _, r := range d.Releases {

@@ -163,7 +163,7 @@ func (t *groupTracker) joinGroup(id core.GroupID, g engine.Group, c inspect.Cons
 		t.events.emit(engine.Event{Group: new(known.announced)})
 		t.accounts.notePacedImages(g)
 	}
-	t.capacity.invalidateGroups() // a group whose pods all have a node has no Room until now
+	t.capacity.invalidateGroups() // a group whose pods all have a node has no Capacity until now
 	known.pods[p.id] = p
 	p.group = id
 }

@@ -51,7 +51,7 @@ func jobPod(i int, edit ...func(*corev1.Pod)) *corev1.Pod {
 	}}, edit...)...)
 }
 
-func letGo(p *corev1.Pod) { gate.Release(p, gate.Letting{}) }
+func letGo(p *corev1.Pod) { gate.Release(p, gate.ReleaseOptions{}) }
 
 func TestWhichJobsHavePodsHeld(t *testing.T) {
 	t.Parallel()

@@ -70,9 +70,9 @@ func (t *Tracker) FreedNodes() []NodeRelease {
 	return out
 }
 
-// LooseNodes returns nodes whose marks must go: somebody else released them, or our taint came back
+// NodesWithStaleMarks returns nodes whose marks must go: somebody else released them, or our taint came back
 // after we did. They are sorted, and never held again.
-func (t *Tracker) LooseNodes(now time.Time) []NodeRelease {
+func (t *Tracker) NodesWithStaleMarks(now time.Time) []NodeRelease {
 	var out []NodeRelease
 	for id, a := range inspect.InOrder(t.arrivals.byNode) {
 		if t.arrivalTracker.stageOf(now, t.nodes.byID[id]) != stageFreed {
@@ -225,7 +225,7 @@ func (t *Tracker) NodePoolAccounts(name string) []core.AccountID {
 // QuoteUpgrade prices the replacement of all nodes of a NodePool. price returns what one pull
 // costs.
 func (t *Tracker) QuoteUpgrade(now time.Time, pool string, budgets []v1alpha1.PullBudget, price func(core.Image, core.AccountID) core.Units) estimate.NodesQuote {
-	in := estimate.ToQuoteNodes{Node: t.templates.nodePools[pool], Replaced: true, Rules: t.policies.rules, Budgets: budgets, Now: now, Turning: true}
+	in := estimate.ToQuoteNodes{Node: t.templates.nodePools[pool], Replaced: true, Rules: t.policies.rules, Budgets: budgets, Now: now, ControllerRuns: true}
 	for _, n := range t.nodes.byID {
 		if n.object.Labels[inspect.LabelNodePool] == pool {
 			in.Present = append(in.Present, *n.object)
@@ -272,8 +272,8 @@ func (t *Tracker) HeldNodes(id core.GroupID) []*corev1.Node {
 	return t.arrivals.waitingNodes(func(a *arrival) bool { return a.standIn.Group == id && gate.NodeHeld(a.node) })
 }
 
-// WornNodes counts the nodes that have our taint.
-func (t *Tracker) WornNodes() int {
+// TaintedNodes counts the nodes that have our taint.
+func (t *Tracker) TaintedNodes() int {
 	worn := 0
 	for _, a := range t.arrivals.byNode {
 		if gate.NodeHeld(a.node) {

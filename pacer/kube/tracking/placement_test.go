@@ -130,13 +130,13 @@ func TestPodsOfNoPolicyAndThoseOfOneThatSaysSoFollowNothing(t *testing.T) {
 func TestAPodStaysInItsGroupWhenItIsLetGo(t *testing.T) {
 	t.Parallel()
 	edit := wouldRatherNot(apart(corev1.LabelHostname, likeIt()))
-	for name, letting := range map[string]gate.Letting{
-		"preferred": {Hostnames: []string{"n1", "n2"}, First: true}, "nominated": {Hostnames: []string{"n1"}, Node: "n1", Only: true},
+	for name, options := range map[string]gate.ReleaseOptions{
+		"preferred": {Hostnames: []string{"n1", "n2"}, First: true}, "nominated": {Hostnames: []string{"n1"}, Node: "n1", Nominate: true},
 	} {
-		letting.Mark.Time = kubetest.Start
+		options.Mark.Time = kubetest.Start
 		tr := makeTracker(t)
 		before := podsOf(tr.Pod(kubetest.Start, kubetest.Pod("v1", 1, edit)))
-		after := podsOf(tr.Pod(kubetest.Start, kubetest.Pod("v1", 1, edit, func(p *corev1.Pod) { gate.Release(p, letting) })))
+		after := podsOf(tr.Pod(kubetest.Start, kubetest.Pod("v1", 1, edit, func(p *corev1.Pod) { gate.Release(p, options) })))
 		if len(before) != 1 || len(after) != 1 || before[0].Group != after[0].Group {
 			t.Errorf("%s: groups of %+v and %+v, want the same", name, before, after)
 		}

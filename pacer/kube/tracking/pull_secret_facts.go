@@ -44,7 +44,7 @@ func (t *Tracker) AnonymousPullSecrets(now time.Time, budget string, known []v1a
 	newestFirst := slices.SortedFunc(maps.Keys(until), func(a, b string) int {
 		return cmp.Or(until[b].Compare(until[a]), cmp.Compare(a, b))
 	})
-	takeTurns(newestFirst)
+	runCycles(newestFirst)
 	var secrets []v1alpha1.AnonymousPullSecret
 	for _, secret := range newestFirst[:min(len(newestFirst), v1alpha1.MostAnonymousPullSecrets)] {
 		secrets = append(secrets, v1alpha1.AnonymousPullSecret{Secret: secret, Until: metav1.NewTime(until[secret])})
@@ -52,9 +52,9 @@ func (t *Tracker) AnonymousPullSecrets(now time.Time, budget string, known []v1a
 	return secrets
 }
 
-// takeTurns sorts pull secrets so that the first of each namespace comes before the second of any. A namespace with many
+// runCycles sorts pull secrets so that the first of each namespace comes before the second of any. A namespace with many
 // of them then cannot push the others out of a list that is cut.
-func takeTurns(secrets []string) {
+func runCycles(secrets []string) {
 	rank := map[string]int{}
 	inNamespace := map[string]int{}
 	for _, secret := range secrets {

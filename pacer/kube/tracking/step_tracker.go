@@ -117,7 +117,7 @@ func (t *stepTracker) paused() map[workload.Owner][]rollouts.Run {
 	return out
 }
 
-// releaseStep implements [Tracker.StepGoes].
+// releaseStep implements [Tracker.StepReleased].
 func (t *stepTracker) releaseStep(now time.Time, s rollouts.Step, mark v1alpha1.ReleaseMark) {
 	if c := t.steps.claimOf(s); c != nil && c.Held() {
 		t.steps.release(now, c, mark.Time, core.Reason(mark.Reason))

@@ -110,7 +110,7 @@ func TestPodsOfAStepTakeThePlaceOfThoseThatStandForThem(t *testing.T) {
 	tr := rolling(t)
 	tr.AskStep(kubetest.Start, stepOf("0"), kubetest.Start, nil)
 	released := kubetest.Start.Add(time.Minute)
-	for _, p := range podsOf(tr.StepGoes(released, stepOf("0"), v1alpha1.ReleaseMark{Time: released, Reason: string(core.Budget)})) {
+	for _, p := range podsOf(tr.StepReleased(released, stepOf("0"), v1alpha1.ReleaseMark{Time: released, Reason: string(core.Budget)})) {
 		if p.Phase != engine.PodUnbound || !p.ReleasedAt.Equal(released) {
 			t.Errorf("pod %+v, want it on its way since the release", p)
 		}
@@ -174,7 +174,7 @@ func TestWhatEndsAClaim(t *testing.T) {
 			tr := rolling(t)
 			tr.AskStep(kubetest.Start, stepOf("0"), kubetest.Start, nil)
 			if tc.released {
-				tr.StepGoes(kubetest.Start, stepOf("0"), v1alpha1.ReleaseMark{Time: kubetest.Start})
+				tr.StepReleased(kubetest.Start, stepOf("0"), v1alpha1.ReleaseMark{Time: kubetest.Start})
 			}
 			u := makeRollout(t, tc.step, "")
 			maps.Copy(u.Object["status"].(map[string]any), parse(t, "status: {"+tc.status+"}").Object["status"].(map[string]any))
@@ -380,7 +380,7 @@ func TestAQuietStepBlocksNobody(t *testing.T) {
 	t.Parallel()
 	tr := rolling(t)
 	tr.AskStep(kubetest.Start, stepOf("0"), kubetest.Start, nil)
-	tr.StepGoes(kubetest.Start, stepOf("0"), v1alpha1.ReleaseMark{Time: kubetest.Start})
+	tr.StepReleased(kubetest.Start, stepOf("0"), v1alpha1.ReleaseMark{Time: kubetest.Start})
 	tr.Pod(kubetest.Start.Add(4*time.Minute), rolloutPod(1))
 	if quiet := tr.QuietSteps(kubetest.Start.Add(6*time.Minute), 5*time.Minute); len(quiet) != 0 {
 		t.Fatalf("quiet %v two minutes after a pod came", quiet)

@@ -35,8 +35,8 @@ func (t *Tracker) PreviewFor(standIn core.PodID) ruleset.Preview {
 	return t.deletions.PreviewFor(standIn)
 }
 
-// PullsFirstAs is [deletions.Tracker.ObserveCreation].
-func (t *Tracker) PullsFirstAs(now time.Time, standIn core.PodID, pod *corev1.Pod) []engine.Event {
+// PrePullCreated is [deletions.Tracker.ObserveCreation].
+func (t *Tracker) PrePullCreated(now time.Time, standIn core.PodID, pod *corev1.Pod) []engine.Event {
 	t.deletions.ObserveCreation(now, standIn, pod)
 	return t.events.take()
 }

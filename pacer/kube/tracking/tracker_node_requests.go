@@ -25,7 +25,7 @@ func (t *Tracker) NodeRequests(d engine.Decision) (writes []NodeRequest) {
 			continue
 		}
 		pods := slices.DeleteFunc(t.HeldPods(h.Group), gate.ForeignGate)
-		// A turn may write only some of its releases. Those pods keep their mark until the next one.
+		// A cycle may write only some of its releases. Those pods keep their mark until the next one.
 		unmarked := max(0, h.Count-h.NodesFor)
 		for i, p := range pods {
 			switch marked := gate.RequestsNode(p); {
@@ -42,7 +42,7 @@ func (t *Tracker) NodeRequests(d engine.Decision) (writes []NodeRequest) {
 // PodsAskForNodes reports whether any pod is unschedulable, or marked as such.
 func (t *Tracker) PodsAskForNodes() bool { return len(t.pods.askForNodes) > 0 }
 
-// NodeRequestRefused takes in that the API server rejects the mark. The pods of the group are then released if they find no room.
+// NodeRequestRefused takes in that the API server rejects the mark. The pods of the group are then released if they find no capacity.
 func (t *Tracker) NodeRequestRefused(id core.GroupID) []engine.Event {
 	if g := t.groups.byID[id]; g != nil && g.announced.Follow != nil && g.announced.Follow.NewNodes {
 		g.announced.Follow = new(*g.announced.Follow)

@@ -25,8 +25,8 @@ func (t *Tracker) ExemptNode(now time.Time, n *corev1.Node, reason core.Reason) 
 	return t.events.take()
 }
 
-// LeavingNode notes that the release of a node is under way, or failed.
-func (t *Tracker) LeavingNode(n *corev1.Node, leaving bool) {
+// MarkNodeReleasing notes that the release of a node is under way, or failed.
+func (t *Tracker) MarkNodeReleasing(n *corev1.Node, leaving bool) {
 	t.arrivalTracker.setReleasing(n, leaving)
 }
 

@@ -49,8 +49,8 @@ func (t *Tracker) PodGone(id core.PodID) []engine.Event {
 	return t.events.take()
 }
 
-// Leaving notes that the release of a pod is under way, or failed.
-func (t *Tracker) Leaving(id core.PodID, leaving bool) {
+// MarkReleasing notes that the release of a pod is under way, or failed.
+func (t *Tracker) MarkReleasing(id core.PodID, leaving bool) {
 	if p := t.pods.byID[id]; p != nil {
 		p.releasing = leaving
 	}

@@ -28,10 +28,10 @@ func (t *Tracker) Throttled(now time.Time, account core.AccountID) {
 	t.failures.noteThrottled(now, account)
 }
 
-// Wordless returns pods whose pull is in back-off for a cause that is not known, at most limit of
+// FailingWithoutCause returns pods whose pull is in back-off for a cause that is not known, at most limit of
 // them. Events may tell it. A pod is returned again only after a while. Kubelets before 1.32 do not
 // repeat the cause during back-off, and a watch may miss the moment when they tell it.
-func (t *Tracker) Wordless(now time.Time, limit int) []*corev1.Pod {
+func (t *Tracker) FailingWithoutCause(now time.Time, limit int) []*corev1.Pod {
 	return t.failures.takeUnexplained(now, limit)
 }
 

@@ -138,8 +138,8 @@ func (t *Tracker) Paused() map[workload.Owner][]rollouts.Run {
 	return t.stepTracker.paused()
 }
 
-// StepGoes takes in that a step was released.
-func (t *Tracker) StepGoes(now time.Time, s rollouts.Step, mark v1alpha1.ReleaseMark) []engine.Event {
+// StepReleased takes in that a step was released.
+func (t *Tracker) StepReleased(now time.Time, s rollouts.Step, mark v1alpha1.ReleaseMark) []engine.Event {
 	t.stepTracker.releaseStep(now, s, mark)
 	return t.events.take()
 }

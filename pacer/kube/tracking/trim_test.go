@@ -29,15 +29,15 @@ func fatPod(i int, edit ...func(*corev1.Pod)) *corev1.Pod {
 		ManagedFields:     []metav1.ManagedFieldsEntry{{Manager: "kube-controller-manager"}},
 		OwnerReferences:   []metav1.OwnerReference{{APIVersion: "apps/v1", Kind: "ReplicaSet", Name: "web-v1", UID: "rs", Controller: new(true)}},
 	}}
-	room := corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("100m"), corev1.ResourceMemory: resource.MustParse("128Mi")}
-	web := corev1.Container{Name: "web", Image: "acme/web:1", Resources: corev1.ResourceRequirements{Requests: room}, Command: []string{"web"}}
+	capacity := corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("100m"), corev1.ResourceMemory: resource.MustParse("128Mi")}
+	web := corev1.Container{Name: "web", Image: "acme/web:1", Resources: corev1.ResourceRequirements{Requests: capacity}, Command: []string{"web"}}
 	for k := range 30 {
 		web.Env = append(web.Env, corev1.EnvVar{Name: fmt.Sprint("SETTING_", k), Value: fmt.Sprint("value of setting ", k)})
 	}
 	web.LivenessProbe = &corev1.Probe{ProbeHandler: corev1.ProbeHandler{HTTPGet: &corev1.HTTPGetAction{Path: "/healthz"}}}
 	web.VolumeMounts = []corev1.VolumeMount{{Name: "config", MountPath: "/etc/web"}}
 	always := corev1.ContainerRestartPolicyAlways
-	p.Spec.InitContainers = []corev1.Container{{Name: "mesh", Image: "acme/mesh:1", RestartPolicy: &always, Resources: corev1.ResourceRequirements{Requests: room}}}
+	p.Spec.InitContainers = []corev1.Container{{Name: "mesh", Image: "acme/mesh:1", RestartPolicy: &always, Resources: corev1.ResourceRequirements{Requests: capacity}}}
 	p.Spec.Containers = []corev1.Container{web}
 	p.Spec.EphemeralContainers = []corev1.EphemeralContainer{{EphemeralContainerCommon: corev1.EphemeralContainerCommon{Name: "debug", Image: "acme/debug:1", Command: []string{"sh"}}}}
 	p.Spec.Volumes = []corev1.Volume{
@@ -48,7 +48,7 @@ func fatPod(i int, edit ...func(*corev1.Pod)) *corev1.Pod {
 	p.Spec.Tolerations = []corev1.Toleration{{Key: "dedicated", Operator: corev1.TolerationOpExists}}
 	p.Spec.SecurityContext = &corev1.PodSecurityContext{}
 	waiting := corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ErrImagePull", Message: "toomanyrequests"}}
-	p.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "web", State: waiting, AllocatedResources: room}}
+	p.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "web", State: waiting, AllocatedResources: capacity}}
 	p.Status.EphemeralContainerStatuses = []corev1.ContainerStatus{{Name: "debug", State: waiting}}
 	for _, kind := range []corev1.PodConditionType{corev1.PodScheduled, corev1.PodReady, corev1.ContainersReady} {
 		p.Status.Conditions = append(p.Status.Conditions, corev1.PodCondition{Type: kind, Status: corev1.ConditionFalse, Reason: corev1.PodReasonUnschedulable})
@@ -180,12 +180,12 @@ func TestATrimmedPrePullPodKeepsItsTimes(t *testing.T) {
 // fatNode returns node number i. All have the image web, and each has a tag of its own for the image base.
 func fatNode(i int) *corev1.Node {
 	name := fmt.Sprint("node-", i)
-	room := corev1.ResourceList{corev1.ResourceCPU: resource.MustParse(fmt.Sprint(i)), corev1.ResourceEphemeralStorage: resource.MustParse("100")}
+	capacity := corev1.ResourceList{corev1.ResourceCPU: resource.MustParse(fmt.Sprint(i)), corev1.ResourceEphemeralStorage: resource.MustParse("100")}
 	return &corev1.Node{
 		ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{corev1.LabelHostname: name, "pool": "web"}, Annotations: map[string]string{name: "own"}},
 		Spec:       corev1.NodeSpec{ProviderID: name, Taints: []corev1.Taint{{Key: "dedicated", Effect: corev1.TaintEffectNoSchedule}}},
 		Status: corev1.NodeStatus{
-			Capacity: room, Allocatable: room,
+			Capacity: capacity, Allocatable: capacity,
 			Conditions: []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue, Message: name, LastHeartbeatTime: metav1.Unix(int64(i), 0)}},
 			NodeInfo:   corev1.NodeSystemInfo{BootID: name, KubeletVersion: "v1.37.2", ContainerRuntimeVersion: "cri-o://1.37.0"},
 			Images: []corev1.ContainerImage{

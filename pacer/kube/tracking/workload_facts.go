@@ -67,7 +67,7 @@ func (t *Tracker) Unheld(a workload.Altered) workload.Altered {
 	owner := a.Owner()
 	for _, g := range t.groups.byOwner[owner] {
 		for _, p := range g.pods {
-			a.NoRoom = a.NoRoom || p.announced.Phase == engine.PodUnschedulable
+			a.NoCapacity = a.NoCapacity || p.announced.Phase == engine.PodUnschedulable
 			a.Released = quota.Later(a.Released, p.announced.ReleasedAt)
 		}
 	}
@@ -79,7 +79,7 @@ func (t *Tracker) Unheld(a workload.Altered) workload.Altered {
 			a.Reused = r.Number
 		}
 		a.Coming = r.Live < w.Replicas
-		a.NoRoom = a.NoRoom || r.Live < r.Wanted
+		a.NoCapacity = a.NoCapacity || r.Live < r.Wanted
 	}
 	return a
 }

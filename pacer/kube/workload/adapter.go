@@ -26,7 +26,7 @@ var adapters = []adapter{
 	{kind: Kind{Name: CronJobKind, Short: "cronjob", Also: "cj", Group: "batch"}},
 	statefulSetAdapter(),
 	// OpenShift's DeploymentConfigs run their pods by these, and give a release up after a deadline: so no pod waits.
-	{kind: Kind{Name: "ReplicationController", Short: "rc", Hold: Led, Serves: true, Replaces: true}},
+	{kind: Kind{Name: "ReplicationController", Short: "rc", Hold: PlacedOnly, Serves: true, Replaces: true}},
 	rolloutAdapter(),
 	// A pod without an owner is its own workload. CI runners make such pods.
 	{kind: Kind{Name: PodKind, Short: "pod", Also: "po", Object: &corev1.Pod{}, Hold: HeldSingly}},

@@ -30,16 +30,16 @@ type Altered struct {
 	Held bool
 	// Coming says that pods of the newest template are still to be made.
 	Coming bool
-	// NoRoom says that one of these pods cannot be made, or fits on no node.
-	NoRoom bool
+	// NoCapacity says that one of these pods cannot be made, or fits on no node.
+	NoCapacity bool
 	// Payable says that the first pods of a paused rollout could start now.
 	Payable bool
 	// Spared says that all pods that are still to come could start when the last one was released.
 	// To keep the old pods would only delay the rollout then.
 	Spared bool
-	// LacksOnlyRoom says that its held pods wait for nodes, and that the quota covers the whole rollout. Old pods that
-	// leave make room for them, as they would without Pace.
-	LacksOnlyRoom bool
+	// LacksOnlyCapacity says that its held pods wait for nodes, and that the quota covers the whole rollout. Old pods that
+	// leave make capacity for them, as they would without Pace.
+	LacksOnlyCapacity bool
 	// Released is when the last of its pods was released. Zero: none was, or the pod is gone.
 	Released time.Time
 	// Began is when the ReplicaSet of its newest template was made. Its first pods come a moment
@@ -68,7 +68,7 @@ func (a Altered) Next(now time.Time) (gate.Over, *int32) {
 			return gate.OverPause, nil
 		}
 		return "", nil
-	case a.Held && a.LacksOnlyRoom && saved.Strategy():
+	case a.Held && a.LacksOnlyCapacity && saved.Strategy():
 		return gate.OverStrategy, nil
 	case a.Held:
 		return "", nil
@@ -86,7 +86,7 @@ func (a Altered) Next(now time.Time) (gate.Over, *int32) {
 	}
 	deadline := a.deadline(saved.ProgressDeadlineSeconds)
 	exact := saved.ProgressDeadlineSeconds == nil || *deadline == *saved.ProgressDeadlineSeconds
-	switch restore := !a.Coming || a.NoRoom; {
+	switch restore := !a.Coming || a.NoCapacity; {
 	case restore && exact || progressCondition(a.Deployment).Status == corev1.ConditionFalse:
 		return gate.OverAll, nil
 	case restore && saved.Strategy():

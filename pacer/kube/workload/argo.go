@@ -12,7 +12,7 @@ import (
 func rolloutAdapter() adapter {
 	return adapter{kind: Kind{
 		Name: rollouts.Kind, Short: "rollout", Group: "argoproj.io", Object: rollouts.New(rollouts.Kind),
-		HashLabel: rollouts.PodHashLabel, Hold: Led, Eventful: true, Serves: true,
+		HashLabel: rollouts.PodHashLabel, Hold: PlacedOnly, Eventful: true, Serves: true,
 	}}
 }
 

@@ -17,7 +17,7 @@ import (
 func asked(over gate.Over, deadline int32) func(*appsv1.Deployment) {
 	return func(d *appsv1.Deployment) {
 		gate.Ask(d, over, &deadline)
-		gate.Obey(d)
+		gate.ApplyRequest(d)
 	}
 }
 
@@ -25,7 +25,7 @@ func asked(over gate.Over, deadline int32) func(*appsv1.Deployment) {
 func pausedUntil(after time.Duration) *appsv1.Deployment {
 	return kubetest.HeldDeployment(func(d *appsv1.Deployment) {
 		gate.Restore(d)
-		gate.Impose(d, false, nil)
+		gate.Override(d, false, nil)
 		gate.Pause(d, kubetest.Start.Add(after))
 	})
 }
@@ -62,13 +62,13 @@ func TestWhatOfAHoldIsOver(t *testing.T) {
 		"progressed after the release":               {altered: Altered{Deployment: kubetest.HeldDeployment(), May: true, Seen: true, Coming: true, Released: after(-60 * s)}, after: 6 * s, want: "keep 600"},
 		"progressed, none to come":                   {altered: Altered{Deployment: kubetest.HeldDeployment(), May: true, Seen: true, Released: after(-60 * s)}, after: 6 * s, want: "All lifted"},
 		"never held":                                 {altered: Altered{Deployment: kubetest.HeldDeployment(), May: true, Seen: true, Coming: true}, after: 6 * s, want: "keep 600"},
-		"no room for a pod":                          {altered: Altered{Deployment: kubetest.HeldDeployment(), May: true, Seen: true, Coming: true, NoRoom: true, Released: after(60 * s)}, after: 66 * s, want: "Strategy 660"},
+		"no room for a pod":                          {altered: Altered{Deployment: kubetest.HeldDeployment(), May: true, Seen: true, Coming: true, NoCapacity: true, Released: after(60 * s)}, after: 66 * s, want: "Strategy 660"},
 		"given up":                                   {altered: Altered{Deployment: kubetest.HeldDeployment(asked("", 660), func(d *appsv1.Deployment) { d.Status.Conditions[0].Status = corev1.ConditionFalse }), May: true, Seen: true, Coming: true, Released: after(60 * s)}, after: 66 * s, want: "All lifted"},
-		"no room, but it may come":                   {altered: Altered{Deployment: kubetest.HeldDeployment(), May: true, Seen: true, Coming: true, NoRoom: true, Released: after(60 * s)}, after: 62 * s, want: "keep lifted"},
+		"no room, but it may come":                   {altered: Altered{Deployment: kubetest.HeldDeployment(), May: true, Seen: true, Coming: true, NoCapacity: true, Released: after(60 * s)}, after: 62 * s, want: "keep lifted"},
 		"a short deadline is waited for half of it": {altered: Altered{May: true, Seen: true, Coming: true, Deployment: kubetest.HeldDeployment(func(d *appsv1.Deployment) {
 			gate.Restore(d)
 			d.Spec.ProgressDeadlineSeconds = new(int32(4))
-			gate.Impose(d, true, nil)
+			gate.Override(d, true, nil)
 		})}, after: 2 * s, want: "keep 4"},
 		"paused, not payable": {altered: Altered{Deployment: pausedUntil(time.Hour), May: true}, after: 59 * time.Minute, want: "keep lifted"},
 		"paused, payable":     {altered: Altered{Deployment: pausedUntil(time.Hour), May: true, Payable: true}, want: "Pause lifted"},
@@ -113,7 +113,7 @@ func TestHowManyPodsARolloutBeginsWith(t *testing.T) {
 				gate.Restore(d)
 				r := d.Spec.Strategy.RollingUpdate
 				r.MaxUnavailable, r.MaxSurge = new(intstr.Parse(tc.unavailable)), new(intstr.Parse(tc.surge))
-				gate.Impose(d, true, nil)
+				gate.Override(d, true, nil)
 			})
 			if got := (Altered{Deployment: d}).First(); got != tc.want {
 				t.Errorf("got %d, want %d", got, tc.want)

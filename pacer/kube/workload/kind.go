@@ -41,9 +41,9 @@ const (
 	NeverHeld Hold = iota
 	// HeldSingly pods wait one by one.
 	HeldSingly
-	// Led pods never wait for the limit, but go to nodes that have their image. This is for workloads
+	// PlacedOnly pods never wait for the limit, but go to nodes that have their image. This is for workloads
 	// that often make the next pod only when the last one is ready.
-	Led
+	PlacedOnly
 )
 
 const (

@@ -18,7 +18,7 @@ import (
 
 func statefulSetAdapter() adapter {
 	return adapter{
-		kind:    Kind{Name: StatefulSetKind, Short: "sts", Group: "apps", Object: &appsv1.StatefulSet{}, Watched: true, Hold: Led, Serves: true, Replaces: true},
+		kind:    Kind{Name: StatefulSetKind, Short: "sts", Group: "apps", Object: &appsv1.StatefulSet{}, Watched: true, Hold: PlacedOnly, Serves: true, Replaces: true},
 		adapt:   adapting(func(s *appsv1.StatefulSet) Workload { return statefulSet{s} }),
 		deleter: "statefulset-controller", apiVersion: "apps/v1", list: &appsv1.StatefulSetList{},
 	}

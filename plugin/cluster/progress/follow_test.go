@@ -168,7 +168,7 @@ func TestState(t *testing.T) {
 func TestStateNamesWhatChanges(t *testing.T) {
 	t.Parallel()
 	w := world()
-	gate.Impose(w.Workload.Deployment(), true, nil) // while its pods are held, Pace changes the strategy that the user chose
+	gate.Override(w.Workload.Deployment(), true, nil) // while its pods are held, Pace changes the strategy that the user chose
 	got := w.State(now)
 	want := view.Rollout{From: "1", To: "2", Least: 3, Images: []view.ImageChange{{Container: "api", From: "docker.io/acme/api:1", To: "docker.io/acme/api:2"}}}
 	if diff := cmp.Diff(want, view.Rollout{From: got.From, To: got.To, Least: got.Least, Images: got.Images}); diff != "" {

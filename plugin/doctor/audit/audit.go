@@ -71,7 +71,7 @@ func Run(ctx context.Context, o Options) (view.Audit, error) {
 	var results []result
 	for _, use := range uses {
 		answer := direct[use.Key.Image]
-		e := imagecheck.Evidence{Registry: answer.answer, OtherLogin: answer.withLogin, Believed: a.believed(use), Node: ofNodes[use.Key], Schema1: schema1}
+		e := imagecheck.Evidence{Registry: answer.answer, OtherLogin: answer.withLogin, AppliesToKubelets: a.believed(use), Node: ofNodes[use.Key], Schema1: schema1}
 		r := a.record.complete(use, e, o.Now)
 		r.platformsUnchecked = answer.answer.PlatformsUnchecked || answer.answer.Reply != imagecheck.Serves
 		results = append(results, r)
@@ -116,7 +116,7 @@ func (a *run) believed(use *imagecheck.Use) bool {
 	if b == nil || use.HasPullSecrets {
 		return !use.HasPullSecrets
 	}
-	return b.Spec.Credentials == nil && imagecheck.Believed(ruleset.Budgeted{Image: use.Key.Image}, b)
+	return b.Spec.Credentials == nil && imagecheck.AppliesToKubelets(ruleset.Budgeted{Image: use.Key.Image}, b)
 }
 
 // askNodes asks a node about each use, after it has told the user what that costs.

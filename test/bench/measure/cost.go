@@ -49,7 +49,7 @@ func Look(ctx context.Context, l *stage.Lab) (Cost, error) {
 	return LookAt(ctx, l, names...)
 }
 
-// LookAt reads the metrics of some replicas.
+// LookUpImages reads the metrics of some replicas.
 func LookAt(ctx context.Context, l *stage.Lab, replicas ...string) (Cost, error) {
 	c := Cost{At: time.Now(), Methods: map[string]float64{}, Turn: Histogram{}}
 	for _, name := range replicas {

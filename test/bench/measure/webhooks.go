@@ -54,7 +54,7 @@ const ReplicaSetController = "system:serviceaccount:kube-system:replicaset-contr
 // Creation returns the request for another pod like this one. The answer must have inPatch in its patch.
 func Creation(sibling *corev1.Pod, inPatch string) Request {
 	pod := sibling.DeepCopy()
-	gate.Anew(pod)
+	gate.StripMarks(pod)
 	delete(pod.Annotations, v1alpha1.AnnotationSeen)
 	pod.ObjectMeta = metav1.ObjectMeta{
 		Namespace: pod.Namespace, GenerateName: pod.GenerateName, Labels: pod.Labels, Annotations: pod.Annotations,
@@ -70,7 +70,7 @@ func Creation(sibling *corev1.Pod, inPatch string) Request {
 // Deletion returns the request of a controller to delete a pod like this one, which is Ready on a node.
 func Deletion(user string, sibling *corev1.Pod, node string) Request {
 	pod := sibling.DeepCopy()
-	gate.Anew(pod)
+	gate.StripMarks(pod)
 	pod.Spec.NodeName = node
 	pod.Status = corev1.PodStatus{Phase: corev1.PodRunning, Conditions: []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}}
 	review := reviewOf(admissionv1.Delete, user, pod)

@@ -100,7 +100,7 @@ func (w *Witness) see(p *corev1.Pod) {
 	}
 }
 
-// lookAt returns all that a Sight can tell of a pod, changed or not.
+// lookUpImage returns all that a Sight can tell of a pod, changed or not.
 func lookAt(p *corev1.Pod) Sight {
 	seen := Sight{
 		At: time.Now(), Pod: p.Name, App: p.Labels["app"], Node: p.Spec.NodeName,

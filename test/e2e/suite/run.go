@@ -112,7 +112,7 @@ func (r *runner) runGroups(ctx context.Context, groups []Group, atOnce int) {
 	open.Wait()
 }
 
-// hasRoom reports whether the machine has time for more. The caller holds the turn.
+// hasCapacity reports whether the machine has time for more. The caller holds the turn.
 func (r *runner) hasRoom(ctx context.Context, fewest int32) bool {
 	return ctx.Err() != nil || r.options.Busy == nil || !r.options.Busy(ctx) || r.running.Load() < fewest
 }

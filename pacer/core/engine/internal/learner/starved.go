@@ -8,7 +8,7 @@ import (
 	"github.com/pullpace/pace/pacer/core"
 )
 
-// starvedPulls is the last starved pull of each node. Every turn asks about them, so they are kept in the order of their ends. The
+// starvedPulls is the last starved pull of each node. Every cycle asks about them, so they are kept in the order of their ends. The
 // zero value is empty.
 type starvedPulls struct {
 	pulls   []starvedPull // the oldest first

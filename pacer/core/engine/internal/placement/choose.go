@@ -18,7 +18,7 @@ type Filter func(*Node) bool
 // MaxCompared is how many nodes are compared for one pod, from the first feasible one. kube-scheduler samples large clusters too.
 const MaxCompared = 200
 
-// Choose returns the best of the nodes that has room and passes all filters, or nil. Each search begins where the last one ended.
+// Choose returns the best of the nodes that has capacity and passes all filters, or nil. Each search begins where the last one ended.
 func (p *Plan) Choose(nodes []Node, filters ...Filter) (best *Node) {
 	compared := 0
 	for range nodes {
@@ -28,7 +28,7 @@ func (p *Plan) Choose(nodes []Node, filters ...Filter) (best *Node) {
 		n := &nodes[p.cursor]
 		p.cursor++
 		fails := func(passes Filter) bool { return !passes(n) }
-		if n.Room > 0 && (best == nil || p.isBetter(n, best)) && !slices.ContainsFunc(filters, fails) {
+		if n.Capacity > 0 && (best == nil || p.isBetter(n, best)) && !slices.ContainsFunc(filters, fails) {
 			best = n
 		}
 		if best != nil {
@@ -62,8 +62,8 @@ func (p *Plan) isBetter(a, b *Node) bool {
 		return p.PodsInZone[a.Zone] < p.PodsInZone[b.Zone]
 	case a.Busy != b.Busy: // a kubelet pulls one image after the other
 		return a.Busy < b.Busy
-	case a.Room != b.Room:
-		return a.Room > b.Room
+	case a.Capacity != b.Capacity:
+		return a.Capacity > b.Capacity
 	}
 	return cmp.Or(cmp.Compare(a.Tiebreak, b.Tiebreak), a.Index-b.Index) < 0
 }
@@ -73,7 +73,7 @@ func (p *Plan) podsPerPull(n *Node) int {
 	if n.PullingSince != stamp.Never {
 		return math.MaxInt
 	}
-	return min(n.Room, p.Share, max(p.ToPlace, 1))
+	return min(n.Capacity, p.Share, max(p.ToPlace, 1))
 }
 
 // BelowShare passes the nodes that the plan gives another pod.

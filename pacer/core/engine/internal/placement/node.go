@@ -11,7 +11,7 @@ type Node struct {
 	Index         int // identifies it to the caller
 	Zone          int // the index in [Plan.PodsInZone]
 	Pods          int // the pods of the workload that are there or on their way
-	Room          int // how many more of them fit
+	Capacity      int // how many more of them fit
 	MissingImages int // counting those that it is pulling
 	Busy          int // the pulls and pods of all workloads that are under way there
 	// PullingSince is when the node began to pull the missing images, or [stamp.Never].

@@ -39,17 +39,17 @@ func TestChooseOrdersNodes(t *testing.T) {
 	t.Parallel()
 	const cold = stamp.Never
 	for name, tc := range map[string]struct{ better, worse Node }{
-		"its pull is served":   {Node{Room: 1, LastResort: true}, Node{Room: 1, Throttled: true}},
-		"no last resort":       {Node{Room: 1, Leaving: true}, Node{Room: 1, LastResort: true}},
-		"it stays":             {Node{Room: 1, Pods: 3}, Node{Room: 1, Leaving: true}},
-		"below its share":      {Node{Room: 1, MissingImages: 1}, Node{Room: 1, Pods: 3}},
-		"room for its share":   {Node{Room: 3, MissingImages: 2, PullingSince: cold}, Node{Room: 2, MissingImages: 1, PullingSince: cold}},
-		"fewer missing images": {Node{Room: 1, Pods: 2}, Node{Room: 1, MissingImages: 1}},
-		"fewer siblings":       {Node{Room: 1, Zone: 1}, Node{Room: 1, Pods: 1}},
-		"an emptier zone":      {Node{Room: 1, Busy: 1}, Node{Room: 1, Zone: 1}},
-		"fewer pulls":          {Node{Room: 1}, Node{Room: 2, Busy: 1}},
-		"more room":            {Node{Room: 2, Tiebreak: 1}, Node{Room: 1}},
-		"any room":             {Node{Room: 1, Throttled: true}, Node{}},
+		"its pull is served":   {Node{Capacity: 1, LastResort: true}, Node{Capacity: 1, Throttled: true}},
+		"no last resort":       {Node{Capacity: 1, Leaving: true}, Node{Capacity: 1, LastResort: true}},
+		"it stays":             {Node{Capacity: 1, Pods: 3}, Node{Capacity: 1, Leaving: true}},
+		"below its share":      {Node{Capacity: 1, MissingImages: 1}, Node{Capacity: 1, Pods: 3}},
+		"room for its share":   {Node{Capacity: 3, MissingImages: 2, PullingSince: cold}, Node{Capacity: 2, MissingImages: 1, PullingSince: cold}},
+		"fewer missing images": {Node{Capacity: 1, Pods: 2}, Node{Capacity: 1, MissingImages: 1}},
+		"fewer siblings":       {Node{Capacity: 1, Zone: 1}, Node{Capacity: 1, Pods: 1}},
+		"an emptier zone":      {Node{Capacity: 1, Busy: 1}, Node{Capacity: 1, Zone: 1}},
+		"fewer pulls":          {Node{Capacity: 1}, Node{Capacity: 2, Busy: 1}},
+		"more room":            {Node{Capacity: 2, Tiebreak: 1}, Node{Capacity: 1}},
+		"any room":             {Node{Capacity: 1, Throttled: true}, Node{}},
 	} {
 		for _, nodes := range [][]Node{{tc.better, tc.worse}, {tc.worse, tc.better}} {
 			p := Plan{Share: 3, ToPlace: 9, PodsInZone: []int{0, 1}}
@@ -62,7 +62,7 @@ func TestChooseOrdersNodes(t *testing.T) {
 
 func TestChooseFindsTheOnlyFeasibleNodeOfMany(t *testing.T) {
 	t.Parallel()
-	nodes := slices.Repeat([]Node{{Room: 1}}, 3*MaxCompared)
+	nodes := slices.Repeat([]Node{{Capacity: 1}}, 3*MaxCompared)
 	p := Plan{PodsInZone: []int{1, 0}, EvenZones: []int{0, 1}}
 	for i := range nodes {
 		nodes[i].Zone = 1
@@ -80,11 +80,11 @@ func TestEachPullLowersTheShare(t *testing.T) {
 		pulls  int
 		shares []int // after Begin, and after each Widen
 	}{
-		"10 pods on 2 to 5 nodes":    {Plan{ToPlace: 10, ColdRoom: []int{10, 10, 10, 10, 10}}, 2, []int{5, 4, 3, 2}},
-		"one node has the image":     {Plan{ToPlace: 10, Warm: []Node{{Room: 10}}, ColdRoom: []int{10, 10}}, 1, []int{5, 4}},
-		"a small node takes 2 of 10": {Plan{ToPlace: 10, ColdRoom: []int{10, 2, 2}}, 2, []int{8, 6}},
-		"full nodes take no share":   {Plan{ToPlace: 6, Placed: 9, NodesUsed: 9, ColdRoom: []int{10, 10}}, 1, []int{6, 3}},
-		"no more pulls than pods":    {Plan{ToPlace: 2, ColdRoom: []int{5, 5, 5}}, 2, []int{1}},
+		"10 pods on 2 to 5 nodes":    {Plan{ToPlace: 10, ColdCapacity: []int{10, 10, 10, 10, 10}}, 2, []int{5, 4, 3, 2}},
+		"one node has the image":     {Plan{ToPlace: 10, Warm: []Node{{Capacity: 10}}, ColdCapacity: []int{10, 10}}, 1, []int{5, 4}},
+		"a small node takes 2 of 10": {Plan{ToPlace: 10, ColdCapacity: []int{10, 2, 2}}, 2, []int{8, 6}},
+		"full nodes take no share":   {Plan{ToPlace: 6, Placed: 9, NodesUsed: 9, ColdCapacity: []int{10, 10}}, 1, []int{6, 3}},
+		"no more pulls than pods":    {Plan{ToPlace: 2, ColdCapacity: []int{5, 5, 5}}, 2, []int{1}},
 	} {
 		p := tc.plan
 		p.Begin(FewestNodes)

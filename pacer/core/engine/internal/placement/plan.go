@@ -11,16 +11,16 @@ import (
 //
 // Example: 10 pods need a node, and one node has the image. With 1 more pull each node's share is 5 pods, and with 3 it is 3.
 type Plan struct {
-	// Warm are the nodes with room where a pod causes no new pull: they have the images, or are pulling them.
+	// Warm are the nodes with capacity where a pod causes no new pull: they have the images, or are pulling them.
 	Warm []Node
 	// Unlisted is how many more such nodes there are for each in Warm that has a pod, if those are only a sample.
 	Unlisted float64
-	// ColdRoom is the room on each of the other nodes, the largest first.
-	ColdRoom   []int
-	PodsInZone []int
+	// ColdCapacity is the capacity on each of the other nodes, the largest first.
+	ColdCapacity []int
+	PodsInZone   []int
 	// OthersInZone are the pods that the scheduler also counts for the skew over zones, such as those of the old revision.
 	OthersInZone map[int]int
-	// EvenZones are the zones with room, if the workload's own rules keep zones even.
+	// EvenZones are the zones with capacity, if the workload's own rules keep zones even.
 	EvenZones []int
 	// ZoneSkew is how many more pods one of these zones may have than another; 0 counts as 1.
 	ZoneSkew int
@@ -36,38 +36,38 @@ type Plan struct {
 	UnusedWarm int // how many warm nodes have no pod yet
 
 	cursor int // see Choose
-	// shortOfRoom is how many pods would have no place if Share were one lower.
-	shortOfRoom int
+	// shortOfCapacity is how many pods would have no place if Share were one lower.
+	shortOfCapacity int
 }
 
-// Begin plans the fewest pulls that give every pod room, on at least minNodes nodes.
+// Begin plans the fewest pulls that give every pod capacity, on at least minNodes nodes.
 func (p *Plan) Begin(minNodes int) {
 	following := plan.Following{Pods: p.ToPlace, Standing: p.Placed, On: p.NodesUsed, MinNodes: minNodes}
-	following.Room = p.warmPlacesAt(PerNode(p.Placed+p.ToPlace, minNodes))
+	following.Capacity = p.warmPlacesAt(PerNode(p.Placed+p.ToPlace, minNodes))
 	for i := range p.Warm {
 		if Unused(&p.Warm[i]) {
 			following.Fresh++
 		}
 	}
 	p.UnusedWarm = following.Fresh
-	p.Pulls = following.Seeds(slices.Values(p.ColdRoom))
+	p.Pulls = following.Seeds(slices.Values(p.ColdCapacity))
 	p.Share = p.Placed + p.ToPlace
 	p.lowerShare()
 }
 
-// ExpectNodes begins again with as many empty nodes as the pods want, each with that much room. None needs to take more than its
+// ExpectNodes begins again with as many empty nodes as the pods want, each with that much capacity. None needs to take more than its
 // even part of minNodes, and none can take more than the part of its zone.
-func (p *Plan) ExpectNodes(room, minNodes int) {
-	room = min(room, max(1, (p.Placed+p.ToPlace)/max(minNodes, 1)))
+func (p *Plan) ExpectNodes(capacity, minNodes int) {
+	capacity = min(capacity, max(1, (p.Placed+p.ToPlace)/max(minNodes, 1)))
 	if p.ZoneSkew > 0 {
-		room = min(room, max(1, PerNode(p.ToPlace, len(p.EvenZones))))
+		capacity = min(capacity, max(1, PerNode(p.ToPlace, len(p.EvenZones))))
 	}
-	p.ColdRoom = p.ColdRoom[:0]
+	p.ColdCapacity = p.ColdCapacity[:0]
 	for range p.ToPlace {
-		p.ColdRoom = append(p.ColdRoom, room)
+		p.ColdCapacity = append(p.ColdCapacity, capacity)
 	}
 	p.Begin(minNodes)
-	if p.ZoneSkew > 0 { // room in one zone is of no use to the pods of another
+	if p.ZoneSkew > 0 { // capacity in one zone is of no use to the pods of another
 		p.Pulls = max(p.Pulls, min(p.coldZones(), p.ToPlace))
 		p.lowerShare()
 	}
@@ -76,11 +76,11 @@ func (p *Plan) ExpectNodes(room, minNodes int) {
 // Nodes returns on how many nodes the workload will run.
 func (p *Plan) Nodes() int { return p.NodesUsed + min(p.ToPlace, p.UnusedWarm+p.Pulls) }
 
-// WarmRoom returns how many more pods fit on the nodes where they cause no new pull.
-func (p *Plan) WarmRoom() int {
+// WarmCapacity returns how many more pods fit on the nodes where they cause no new pull.
+func (p *Plan) WarmCapacity() int {
 	pods := 0.0
 	for i := range p.Warm {
-		pods += p.withUnlisted(&p.Warm[i], p.Warm[i].Room)
+		pods += p.withUnlisted(&p.Warm[i], p.Warm[i].Capacity)
 	}
 	return int(pods)
 }
@@ -103,7 +103,7 @@ func (p *Plan) PerZone() (fewest, most int) {
 func (p *Plan) coldZones() (zones int) {
 	places := slices.Clone(p.PodsInZone)
 	for i := range p.Warm {
-		places[p.Warm[i].Zone] += int(p.withUnlisted(&p.Warm[i], p.Warm[i].Room))
+		places[p.Warm[i].Zone] += int(p.withUnlisted(&p.Warm[i], p.Warm[i].Capacity))
 	}
 	fewest, _ := p.PerZone()
 	for _, zone := range p.EvenZones {
@@ -115,13 +115,13 @@ func (p *Plan) coldZones() (zones int) {
 }
 
 // CanWiden reports whether there is a node and a pod for one more pull.
-func (p *Plan) CanWiden() bool { return p.Pulls < min(len(p.ColdRoom), p.ToPlace-p.UnusedWarm) }
+func (p *Plan) CanWiden() bool { return p.Pulls < min(len(p.ColdCapacity), p.ToPlace-p.UnusedWarm) }
 
 // Widen plans one more pull.
 func (p *Plan) Widen() {
-	p.shortOfRoom -= min(p.ColdRoom[p.Pulls], p.Share-1)
+	p.shortOfCapacity -= min(p.ColdCapacity[p.Pulls], p.Share-1)
 	p.Pulls++
-	if p.shortOfRoom <= 0 {
+	if p.shortOfCapacity <= 0 {
 		p.lowerShare()
 	}
 }
@@ -129,9 +129,9 @@ func (p *Plan) Widen() {
 // Trim drops the pulls that do not lower the share, and keeps at least that many nodes.
 func (p *Plan) Trim(minNodes int) {
 	places := p.placesAt(p.Share)
-	for p.Pulls > 0 && p.Nodes() > minNodes && places-min(p.ColdRoom[p.Pulls-1], p.Share) >= p.ToPlace {
+	for p.Pulls > 0 && p.Nodes() > minNodes && places-min(p.ColdCapacity[p.Pulls-1], p.Share) >= p.ToPlace {
 		p.Pulls--
-		places -= min(p.ColdRoom[p.Pulls], p.Share)
+		places -= min(p.ColdCapacity[p.Pulls], p.Share)
 	}
 	p.lowerShare()
 }
@@ -146,14 +146,14 @@ func (p *Plan) lowerShare() {
 			lowest = middle + 1
 		}
 	}
-	p.shortOfRoom = pods - p.placesAt(p.Share-1)
+	p.shortOfCapacity = pods - p.placesAt(p.Share-1)
 }
 
 func (p *Plan) warmPlacesAt(share int) int {
 	places := 0.0
 	for i := range p.Warm {
 		if n := &p.Warm[i]; !n.LastResort {
-			places += p.withUnlisted(n, max(0, min(n.Room, share-n.Pods)))
+			places += p.withUnlisted(n, max(0, min(n.Capacity, share-n.Pods)))
 		}
 	}
 	return int(places)
@@ -161,13 +161,13 @@ func (p *Plan) warmPlacesAt(share int) int {
 
 func (p *Plan) placesAt(share int) int {
 	places := p.warmPlacesAt(share)
-	for _, room := range p.ColdRoom[:p.Pulls] {
-		places += min(room, share)
+	for _, capacity := range p.ColdCapacity[:p.Pulls] {
+		places += min(capacity, share)
 	}
 	return places
 }
 
-// Take notes that one more pod goes to a node. A cold node joins Warm, and has no room in its old list any more.
+// Take notes that one more pod goes to a node. A cold node joins Warm, and has no capacity in its old list any more.
 func (p *Plan) Take(n *Node, now stamp.Time) {
 	cold := n.PullingSince == stamp.Never
 	if Unused(n) {
@@ -177,7 +177,7 @@ func (p *Plan) Take(n *Node, now stamp.Time) {
 		}
 	}
 	n.Pods++
-	n.Room--
+	n.Capacity--
 	p.ToPlace--
 	p.Placed++
 	p.PodsInZone[n.Zone]++
@@ -185,6 +185,6 @@ func (p *Plan) Take(n *Node, now stamp.Time) {
 		n.PullingSince = now
 		p.Pulls = max(0, p.Pulls-1)
 		p.Warm = append(p.Warm, *n)
-		n.Room = 0
+		n.Capacity = 0
 	}
 }

@@ -32,78 +32,78 @@ func asking(cpu, memory string) func(*corev1.Pod) {
 	}
 }
 
-// TestRoom counts how many pods with 1 CPU and 1 GiB fit. PerNode is what remains after a DaemonSet pod with 1 CPU.
-func TestRoom(t *testing.T) {
+// TestCapacity counts how many pods with 1 CPU and 1 GiB fit. PerNode is what remains after a DaemonSet pod with 1 CPU.
+func TestCapacity(t *testing.T) {
 	t.Parallel()
 	other := func(i int, node string, size func(*corev1.Pod)) *corev1.Pod {
 		return kubetest.Pod("v0", i, size, kubetest.Running(node))
 	}
 	cases := map[string]struct {
 		steps func(*Tracker)
-		want  *engine.Room
+		want  *engine.Capacity
 	}{
 		"no autoscaler": {func(tr *Tracker) { tr.Node(kubetest.Start, kubetest.Node("n1", allocatable("4", "8Gi", "10"))) }, nil},
 		"by CPU": {func(tr *Tracker) {
 			tr.AutoscalerStatus(kubetest.Start, inspect.AutoscalerStatus{Runs: true})
 			tr.Node(kubetest.Start, kubetest.Node("n1", allocatable("3500m", "8Gi", "10")))
-		}, &engine.Room{Pods: 3, Nodes: 1, PerNode: 2}},
+		}, &engine.Capacity{Pods: 3, Nodes: 1, PerNode: 2}},
 		"by memory": {func(tr *Tracker) {
 			tr.AutoscalerStatus(kubetest.Start, inspect.AutoscalerStatus{Runs: true})
 			tr.Node(kubetest.Start, kubetest.Node("n1", allocatable("8", "2Gi", "10")))
-		}, &engine.Room{Pods: 2, Nodes: 1, PerNode: 2}},
+		}, &engine.Capacity{Pods: 2, Nodes: 1, PerNode: 2}},
 		"by pods": {func(tr *Tracker) {
 			tr.AutoscalerStatus(kubetest.Start, inspect.AutoscalerStatus{Runs: true})
 			tr.Node(kubetest.Start, kubetest.Node("n1", allocatable("8", "8Gi", "1")))
-		}, &engine.Room{Pods: 1, Nodes: 1}},
+		}, &engine.Capacity{Pods: 1, Nodes: 1}},
 		"less what others take": {func(tr *Tracker) {
 			tr.AutoscalerStatus(kubetest.Start, inspect.AutoscalerStatus{Runs: true})
 			tr.Node(kubetest.Start, kubetest.Node("n1", allocatable("4", "8Gi", "10")))
 			tr.Pod(kubetest.Start, other(1, "n1", asking("2500m", "1Gi")))
-		}, &engine.Room{Pods: 1, Nodes: 1, PerNode: 3}},
+		}, &engine.Capacity{Pods: 1, Nodes: 1, PerNode: 3}},
 		"again when they are gone": {func(tr *Tracker) {
 			tr.AutoscalerStatus(kubetest.Start, inspect.AutoscalerStatus{Runs: true})
 			tr.Node(kubetest.Start, kubetest.Node("n1", allocatable("4", "8Gi", "10")))
 			tr.Pod(kubetest.Start, other(1, "n1", asking("2500m", "1Gi")))
 			tr.Advance(kubetest.Start)
 			tr.PodGone(inspect.PodID(other(1, "n1", asking("2500m", "1Gi"))))
-		}, &engine.Room{Pods: 4, Nodes: 1, PerNode: 3}},
+		}, &engine.Capacity{Pods: 4, Nodes: 1, PerNode: 3}},
 		"on two nodes": {func(tr *Tracker) {
 			tr.AutoscalerStatus(kubetest.Start, inspect.AutoscalerStatus{Runs: true})
 			tr.Node(kubetest.Start, kubetest.Node("n1", allocatable("4", "8Gi", "10")))
 			tr.Node(kubetest.Start, kubetest.Node("n2", allocatable("2", "8Gi", "10")))
-		}, &engine.Room{Pods: 6, Nodes: 2, PerNode: 1}},
+		}, &engine.Capacity{Pods: 6, Nodes: 2, PerNode: 1}},
 		"none that it may not use": {func(tr *Tracker) {
 			tr.AutoscalerStatus(kubetest.Start, inspect.AutoscalerStatus{Runs: true})
 			tr.Node(kubetest.Start, kubetest.Node("n1", allocatable("4", "8Gi", "10"), func(n *corev1.Node) { n.Spec.Taints = []corev1.Taint{kubetest.NoSchedule("dedicated")} }))
-		}, &engine.Room{}},
+		}, &engine.Capacity{}},
 		"none that is not ready any more": {func(tr *Tracker) {
 			tr.AutoscalerStatus(kubetest.Start, inspect.AutoscalerStatus{Runs: true})
 			tr.Node(kubetest.Start, kubetest.Node("n1", allocatable("4", "8Gi", "10"), func(n *corev1.Node) { n.Status.Conditions = nil }))
-		}, &engine.Room{PerNode: 3}},
+		}, &engine.Capacity{PerNode: 3}},
 		"one that is coming": {func(tr *Tracker) {
 			tr.NodePool(kubetest.Start, kubetest.NodePool("general", nil))
 			tr.DaemonSetGone(kubetest.Start, "kube-system", "agent")
 			tr.NodeClaim(kubetest.Start, makeClaim("c"))
-		}, &engine.Room{Pods: 4, Nodes: 1, Coming: 4, PerNode: 4}},
+		}, &engine.Capacity{Pods: 4, Nodes: 1, Coming: 4, PerNode: 4}},
 		"one that is coming, less what its DaemonSets take": {func(tr *Tracker) {
 			tr.NodePool(kubetest.Start, kubetest.NodePool("general", nil))
 			tr.NodeClaim(kubetest.Start, makeClaim("c"))
-		}, &engine.Room{Pods: 3, Nodes: 1, Coming: 3, PerNode: 3}},
+		}, &engine.Capacity{Pods: 3, Nodes: 1, Coming: 3, PerNode: 3}},
 		"one that starts": {func(tr *Tracker) {
 			tr.NodePool(kubetest.Start, kubetest.NodePool("general", nil))
 			tr.Node(kubetest.Start, kubetest.Node("n7", allocatable("2", "8Gi", "10"), joining))
-		}, &engine.Room{Pods: 1, Nodes: 1, Coming: 1, PerNode: 1}},
+		}, &engine.Capacity{Pods: 1, Nodes: 1, Coming: 1, PerNode: 1}},
 		"one that starts, on which a DaemonSet's pod is already": {func(tr *Tracker) {
 			tr.NodePool(kubetest.Start, kubetest.NodePool("general", nil))
 			tr.Node(kubetest.Start, kubetest.Node("n7", allocatable("2", "8Gi", "10"), joining))
 			tr.Pod(kubetest.Start, kubetest.Pod("v0", 7, asking("1", "0"), kubetest.Running("n7"), func(p *corev1.Pod) {
 				p.Namespace, p.OwnerReferences = "kube-system", []metav1.OwnerReference{{Kind: "DaemonSet", Name: "agent", Controller: new(true)}}
 			}))
-		}, &engine.Room{Pods: 1, Nodes: 1, Coming: 1, PerNode: 1}},
+		}, &engine.Capacity{Pods: 1, Nodes: 1, Coming: 1, PerNode: 1}},
 		"one that starts, and is full with its DaemonSet": {func(tr *Tracker) {
 			tr.NodePool(kubetest.Start, kubetest.NodePool("general", nil))
 			tr.Node(kubetest.Start, kubetest.Node("n7", allocatable("1", "8Gi", "10"), joining))
-		}, &engine.Room{}},
+		}, &engine.Capacity{}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -117,7 +117,7 @@ func TestRoom(t *testing.T) {
 			tr.Advance(kubetest.Start.Add(time.Second))
 			groups := groupsOf(tr.World().Events)
 			i := slices.IndexFunc(groups, func(g engine.Group) bool { return g.Revision == "v1" })
-			if diff := cmp.Diff(tc.want, groups[i].Room); diff != "" {
+			if diff := cmp.Diff(tc.want, groups[i].Capacity); diff != "" {
 				t.Errorf("room (-want +got):\n%s", diff)
 			}
 			if want := (engine.Size{MilliCPU: 1000, Memory: 1 << 30}); groups[i].Size != want {
@@ -218,7 +218,7 @@ func sparesOf(events []engine.Event) []engine.Spare {
 	return out
 }
 
-func TestWhatNodesHaveToSpareIsToldOnceATurn(t *testing.T) {
+func TestWhatNodesHaveToSpareIsToldOnceACycle(t *testing.T) {
 	t.Parallel()
 	tr := NewTracker()
 	tr.Node(kubetest.Start, kubetest.Node("n1", allocatable("4", "8Gi", "10")))

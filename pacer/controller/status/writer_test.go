@@ -16,8 +16,8 @@ func TestABudgetShowsNoAccountThatIsGone(t *testing.T) {
 	budget := shop.Budget(100)
 	budget.Status.Accounts = []v1alpha1.AccountStatus{{Account: "docker.io/anonymous"}}
 	c := shop.Cluster(budget).WithStatusSubresource(budget).Build()
-	known := &Turn{Tracker: tracking.NewTracker(), Budgets: map[string]*v1alpha1.PullBudget{budget.Name: budget}}
-	if err := NewBooks(c, NewOrders(nil, nil), nil).Write(t.Context(), shop.Start, known, true); err != nil {
+	known := &Cycle{Tracker: tracking.NewTracker(), Budgets: map[string]*v1alpha1.PullBudget{budget.Name: budget}}
+	if err := NewWriter(c, NewOrders(nil, nil), nil).Write(t.Context(), shop.Start, known, true); err != nil {
 		t.Fatal(err)
 	}
 	var written v1alpha1.PullBudget

@@ -11,11 +11,11 @@ import (
 	"github.com/pullpace/pace/simulate/model"
 )
 
-// turn tells the engine what changed, lets it decide and carries the decision out. The next turn comes when all is
+// cycle tells the engine what changed, lets it decide and carries the decision out. The next cycle comes when all is
 // written.
-func (c *controller) turn() {
-	c.signalled, c.turnAt = false, never
-	c.tellChanges()
+func (c *controller) cycle() {
+	c.signalled, c.cycleAt = false, never
+	c.announceChanges()
 	d := c.decide()
 	c.intervened = c.intervened || len(d.Holds) > 0
 	acted := actor{controller: c}
@@ -33,7 +33,7 @@ func (c *controller) decide() engine.Decision {
 	return c.engine.Decide(c.now())
 }
 
-// actor carries out the decision of one turn in the simulated world. It implements intake.Actor.
+// actor carries out the decision of one cycle in the simulated world. It implements intake.Actor.
 type actor struct {
 	controller *controller
 	released   bool
@@ -44,29 +44,29 @@ func (a *actor) Observe(event engine.Event) { a.controller.tell(event) }
 func (a *actor) Release(d engine.Decision) {
 	a.released = a.controller.release(d)
 	a.controller.requestNodes(d)
-	a.controller.workloads.restoreForRoom(d.Holds)
+	a.controller.workloads.restoreForCapacity(d.Holds)
 }
 
 func (a *actor) Evict(eviction engine.Eviction) { a.controller.evict(eviction) }
 
-// tellChanges tells what became known since the last turn, in the order of the real controller. Only answers about images
+// announceChanges tells what became known since the last cycle, in the order of the real controller. Only answers about images
 // differ: the controller takes them in first, because one of its turns may outlast a pull.
-func (c *controller) tellChanges() {
+func (c *controller) announceChanges() {
 	c.prePulls.start()
 	c.deletions.advance()
 	c.failures.catchUp()
-	c.tellPullEnds()
-	c.tellAll(&c.nodeNews)
-	c.nodes.tellReports()
-	c.nodes.tellRoom()
-	c.nodes.tellPools(c.workloads.daemonSetChanged())
-	c.pods.tellChanged()
-	c.steps.tellClaims()
-	c.tellAll(&c.pullNews)
-	c.tellAll(&c.readings)
+	c.announcePullEnds()
+	c.announceAll(&c.nodeNews)
+	c.nodes.announceReports()
+	c.nodes.announceCapacity()
+	c.nodes.announcePools(c.workloads.daemonSetChanged())
+	c.pods.announceChanged()
+	c.steps.announceClaims()
+	c.announceAll(&c.pullNews)
+	c.announceAll(&c.readings)
 }
 
-// release books what a decision lets go, and writes it. A turn writes only so much at a time, and the next one decides
+// release books what a decision lets go, and writes it. A cycle writes only so much at a time, and the next one decides
 // anew about the rest. It writes at least half of the releases, though: a run of a million pods would not end if each
 // decision released a few hundred.
 func (c *controller) release(d engine.Decision) (released bool) {
@@ -77,7 +77,7 @@ func (c *controller) release(d engine.Decision) (released bool) {
 	}
 	limit, written := max(c.writes.Bound(engine.MostWrites), total/2), 0
 	placing := slices.ContainsFunc(d.Releases, func(r engine.Release) bool { return r.Node != "" || len(r.Nodes) > 0 })
-	var anywhere []model.PodID // the pods of a turn that chooses no node
+	var anywhere []model.PodID // the pods of a cycle that chooses no node
 	wrote := func(done time.Duration) {
 		c.writtenAt = max(c.writtenAt, done)
 		written++
@@ -95,7 +95,7 @@ func (c *controller) release(d engine.Decision) (released bool) {
 				if h := c.deletions.ofStandIn(id); h != nil {
 					wrote(c.deletions.release(h, r, d.ID))
 				} else {
-					c.errands.release(r, id, d.ID, wrote)
+					c.nodePulls.release(r, id, d.ID, wrote)
 				}
 			}
 			continue
@@ -118,7 +118,7 @@ func (c *controller) release(d engine.Decision) (released bool) {
 			booking.Pod = c.pods.name(id)
 			c.tell(engine.Event{Released: &booking})
 			switch {
-			case r.Only:
+			case r.Nominate:
 				wrote(c.world.ReleaseTo(id, nodeNumber(r.Node)))
 			case placing, r.Early:
 				wrote(c.world.Release(id, prefer))
@@ -127,7 +127,7 @@ func (c *controller) release(d engine.Decision) (released bool) {
 			}
 		}
 	}
-	// The controller writes side by side, so chance decides which pod finds room first. Here the oldest does, as in the run
+	// The controller writes side by side, so chance decides which pod finds capacity first. Here the oldest does, as in the run
 	// without Pace: else the two runs would differ by chance where Pace changes nothing.
 	slices.Sort(anywhere)
 	for _, id := range anywhere {
@@ -152,7 +152,7 @@ func preferredNodes(r engine.Release) []model.NodeID {
 	return out
 }
 
-// finish sends the probes of a decision and plans the next turn.
+// finish sends the probes of a decision and plans the next cycle.
 func (c *controller) finish(d engine.Decision, released bool) {
 	now := c.world.Now()
 	c.signalled = false
@@ -161,7 +161,7 @@ func (c *controller) finish(d engine.Decision, released bool) {
 	c.deletions.setAccounts(d.Accounts)
 	c.admission.passes.Booked(clock(now).Add(-intake.BookedWithin))
 	c.deletionAdmission.quota.Booked(clock(now).Add(-intake.BookedWithin))
-	next := min(c.workloads.restoreBounds(), c.deletions.nextTurn())
+	next := min(c.workloads.restoreBounds(), c.deletions.nextCycle())
 	for _, p := range d.Probes {
 		if a := c.registries.account(p.Account); !a.probing && sinceStart(p.At) <= now {
 			a.pair = p.Twice
@@ -169,18 +169,18 @@ func (c *controller) finish(d engine.Decision, released bool) {
 		}
 	}
 	probing := func(p engine.Probe) bool { return c.registries.account(p.Account).probing }
-	if due := d.NextTurn(clock(now), released, probing); !due.IsZero() {
+	if due := d.NextCycle(clock(now), released, probing); !due.IsZero() {
 		next = min(next, sinceStart(due))
 	}
 	next = min(next, c.nodes.pollAt, c.failures.nextBackOff())
-	if c.admission.holdsPods() || len(c.errands.byNode) > 0 {
-		next = min(next, now+engine.TurnIdle)
+	if c.admission.holdsPods() || len(c.nodePulls.byNode) > 0 {
+		next = min(next, now+engine.CycleIdle)
 	}
 	next = min(next, c.registries.askManifests(), c.steps.answerAsked(d))
 	if len(c.nodes.reports) > 0 {
 		next = min(next, c.nodes.reports[0].due)
 	}
-	if c.hasNews() { // that came during the turn
+	if c.hasNews() { // that came during the cycle
 		next = now
 	}
 	if next != never {

@@ -9,17 +9,17 @@ import (
 // A kubelet lists only its 50 largest images, and deletes unused ones without DiskPressure. Nothing then shows that an unlisted
 // image is gone, so it counts only while a pod on the node uses it, and for unusedImageFor.
 const (
-	unusedImageFor     = time.Hour
-	reviewBeliefsEvery = 10 * time.Minute
+	unusedImageFor    = time.Hour
+	expireImagesEvery = 10 * time.Minute
 )
 
-// reviewBeliefs forgets the images that kubelets may have deleted unseen, and old refusals and evictions. It returns false if no
+// expireAssumedImages forgets the images that kubelets may have deleted unseen, and old refusals and evictions. It returns false if no
 // decision can change.
-func (c *cluster) reviewBeliefs(now time.Time) (mayHaveForgotten bool) {
-	if now.Before(c.reviewBeliefsAt) {
+func (c *cluster) expireAssumedImages(now time.Time) (mayHaveForgotten bool) {
+	if now.Before(c.expireImagesAt) {
 		return false
 	}
-	c.reviewBeliefsAt = now.Add(reviewBeliefsEvery)
+	c.expireImagesAt = now.Add(expireImagesEvery)
 	c.evictions.Prune(now)
 	c.forgetUsers()
 	refusalEnded := c.forgetLost(now)
@@ -35,14 +35,14 @@ func (c *cluster) reviewBeliefs(now time.Time) (mayHaveForgotten bool) {
 	for _, g := range c.sortedGroups() {
 		for n := range c.nodes.eachOf(g.occupiedNodes(), truncated, nil) {
 			for _, u := range g.Images {
-				if _, believed := n.believed[u.Image]; believed {
-					n.believed[u.Image] = now
+				if _, assumed := n.assumed[u.Image]; assumed {
+					n.assumed[u.Image] = now
 				}
 			}
 		}
 	}
 	for n := range c.nodes.each(truncated) {
-		c.nodes.forgetBeliefs(n, now, unusedImageFor)
+		c.nodes.forgetAssumedImages(n, now, unusedImageFor)
 	}
 	return true
 }

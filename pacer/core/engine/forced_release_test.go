@@ -11,11 +11,11 @@ import (
 	"github.com/pullpace/pace/pacer/core/quota"
 )
 
-// TestADripIsNoStorm ends holds without units on an account that others have used up: because their time is over, or
+// TestAForcedReleaseIsNoStorm ends holds without units on an account that others have used up: because their time is over, or
 // because the limit is no longer reported. However many pods wait, at most one goes at each refill, none goes between
 // a 429 and the next units, and in the end all have gone. A pod that a person put first waits for units and is never
 // refused.
-func TestADripIsNoStorm(t *testing.T) {
+func TestAForcedReleaseIsNoStorm(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		limit := core.Units(rapid.IntRange(4, 12).Draw(t, "limit"))
@@ -40,7 +40,7 @@ func TestADripIsNoStorm(t *testing.T) {
 			}
 		}
 		m.probe()
-		d := drip{t: t, machine: m, refill: window / time.Duration(limit)}
+		d := forcedReleases{t: t, machine: m, refill: window / time.Duration(limit)}
 		for range 160 {
 			d.step(how == "lost")
 		}
@@ -53,8 +53,8 @@ func TestADripIsNoStorm(t *testing.T) {
 	})
 }
 
-// drip records which pods go without units.
-type drip struct {
+// forcedReleases records which pods go without units.
+type forcedReleases struct {
 	t *rapid.T
 	*machine
 	refill time.Duration
@@ -63,8 +63,8 @@ type drip struct {
 	dry  bool
 }
 
-// step takes one turn and lets a little time pass. lost says that the registry reports no limit.
-func (d *drip) step(lost bool) {
+// step runs one cycle and lets a little time pass. lost says that the registry reports no limit.
+func (d *forcedReleases) step(lost bool) {
 	decision := d.decide()
 	went := 0
 	for _, r := range decision.Releases {
@@ -97,7 +97,7 @@ func (d *drip) step(lost bool) {
 	}
 	d.now = d.now.Add(time.Minute)
 	if lost {
-		d.observe(Event{Reading: &Reading{Account: hub, Observation: quota.Observation{SentAt: d.now, Status: 200}}})
+		d.observe(Event{ProbeResult: &ProbeResult{Account: hub, Observation: quota.Observation{SentAt: d.now, Status: 200}}})
 		return
 	}
 	d.probe()

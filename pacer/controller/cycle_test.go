@@ -32,12 +32,12 @@ import (
 	"github.com/pullpace/pace/test/shop"
 )
 
-// settled is how long after a start a turn may release pods: only then is there a reading that counts.
+// settled is how long after a start a cycle may release pods: only then is there a probe result that counts.
 const settled = 10 * time.Second
 
 func podResource() schema.GroupResource { return schema.GroupResource{Resource: "pods"} }
 
-func TestATurnReleasesWhatTheBudgetAllows(t *testing.T) {
+func TestACycleReleasesWhatTheBudgetAllows(t *testing.T) {
 	t.Parallel()
 	b := makeBench(t, interceptor.Funcs{}, shop.Budget(2), shop.Policy(), shop.Namespace(nil),
 		shop.Node("n1"), shop.Node("n2"), shop.Node("n3"), shop.Node("n4"), shop.Pod(1), shop.Pod(2), shop.Pod(3), shop.Pod(4))
@@ -264,8 +264,8 @@ func TestARefusedReleaseIsTriedOnceWithLess(t *testing.T) {
 		}
 		return c.Patch(ctx, o, p, opts...)
 	}}, shop.Pod(1))
-	letting := gate.Letting{Mark: v1alpha1.ReleaseMark{Time: shop.Start, Reason: "Budget"}, Hostnames: []string{"n1"}}
-	if err := b.turn.releaser.writer.releasePod(t.Context(), b.pod(1), letting); err != nil {
+	options := gate.ReleaseOptions{Mark: v1alpha1.ReleaseMark{Time: shop.Start, Reason: "Budget"}, Hostnames: []string{"n1"}}
+	if err := b.cycle.releaser.writer.releasePod(t.Context(), b.pod(1), options); err != nil {
 		t.Fatal(err)
 	}
 	if pod := b.pod(1); gate.Gated(pod) || pod.Annotations[v1alpha1.AnnotationRelease] == "" || patches != 2 {
@@ -274,7 +274,7 @@ func TestARefusedReleaseIsTriedOnceWithLess(t *testing.T) {
 }
 
 // This test is not parallel: goleak looks at every goroutine of the process.
-func TestATurnStartsAndEndsWithoutLeavingAnything(t *testing.T) {
+func TestACycleStartsAndEndsWithoutLeavingAnything(t *testing.T) {
 	defer goleak.VerifyNone(t, goleak.IgnoreCurrent())
 	var beats atomic.Int32
 	beat := make(chan struct{}, 1)
@@ -286,16 +286,16 @@ func TestATurnStartsAndEndsWithoutLeavingAnything(t *testing.T) {
 		}
 	}
 	b := makeBench(t, interceptor.Funcs{Create: func(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.CreateOption) error {
-		defer note() // the heartbeat is the only thing that a turn creates
+		defer note() // the heartbeat is the only thing that a cycle creates
 		return c.Create(ctx, o, opts...)
 	}}, shop.Namespace(nil), shop.Policy(), shop.Budget(1))
-	b.turn.clock, b.turn.explainer = clock.RealClock{}, status.NewExplainer(b.client, b.events, clock.RealClock{})
+	b.cycle.clock, b.cycle.explainer = clock.RealClock{}, status.NewExplainer(b.client, b.events, clock.RealClock{})
 	synced := true
-	b.turn.cache = &informertest.FakeInformers{Scheme: shop.Cluster().Build().Scheme(), Synced: &synced}
+	b.cycle.cache = &informertest.FakeInformers{Scheme: shop.Cluster().Build().Scheme(), Synced: &synced}
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan error, 2)
-	go func() { ended <- b.turn.Start(ctx) }()
-	go func() { ended <- b.turn.explainer.Start(ctx) }()
+	go func() { ended <- b.cycle.Start(ctx) }()
+	go func() { ended <- b.cycle.explainer.Start(ctx) }()
 	select {
 	case <-beat:
 	case err := <-ended:
@@ -321,7 +321,7 @@ func TestPrivateRegistriesHoldNothingAfterARestart(t *testing.T) {
 		b.registry.answer, b.registry.err = quota.Observation{Status: 401}, errors.New("the registry wants a login")
 	}
 	refuses(b)
-	for range 10 { // the first reading comes after lag, two more a second apart
+	for range 10 { // the first probe result comes after lag, two more a second apart
 		b.mustTake(time.Second)
 	}
 	if held := b.held(1); len(held) > 0 {

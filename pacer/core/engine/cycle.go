@@ -13,9 +13,9 @@ import (
 	"github.com/pullpace/pace/pacer/core/quota"
 )
 
-// turn is everything that one decision works on: a snapshot of the engine, the groups that wait, and the decision as it is
-// written. Nothing in it is shared with the engine or with another turn.
-type turn struct {
+// cycle is everything that one decision works on: a snapshot of the engine, the groups that wait, and the decision as it is
+// written. Nothing in it is shared with the engine or with another cycle.
+type cycle struct {
 	now      time.Time
 	cluster  *cluster // only read
 	snapshot snapshot
@@ -24,10 +24,10 @@ type turn struct {
 	candidates []*candidate // the groups with held pods that may be served, sorted by id
 	ordered    []*candidate // the same, as releaseOrder sorted them last
 	backlog    []backlogged // the groups with held pods that are too far behind to be served, by rank
-	fair       plan.Fair    // how much each namespace got, this turn included
+	fair       plan.Fair    // how much each namespace got, this cycle included
 
-	triedRevisions map[*revision]bool // the paused revisions of which this turn released one pod
-	rescued        map[*revision]int  // how many successors of moved pods this turn placed
+	triedRevisions map[*revision]bool // the paused revisions of which this cycle released one pod
+	rescued        map[*revision]int  // how many successors of moved pods this cycle placed
 	firstPulls     map[core.Image]*firstPulls
 	neededNodes    bitset.Set // the nodes of pools where pods find no capacity
 	firstNodesOnly bool       // each workload gets the nodes that it needs now, before any spreads over more
@@ -37,8 +37,8 @@ type turn struct {
 	stallSearch stallSearch
 
 	growing    map[core.PoolID]*growingPool // the pools in a scale-up
-	justOpened bitset.Set                   // new nodes whose room pods will get in a moment; see settlesWithin
-	unguarded  []*pod                       // the pods that this turn has counted as unguarded
+	justOpened bitset.Set                   // new nodes whose capacity pods will get in a moment; see settlesWithin
+	unguarded  []*pod                       // the pods that this cycle has counted as unguarded
 
 	markedReleases map[core.GroupID]markedRelease // see releaseMarked
 
@@ -53,34 +53,34 @@ type firstPulls struct {
 	since stamp.Time // when the first of them began
 }
 
-// begin makes t a new turn. It reuses the memory of the turn that t was: a simulation takes millions of them.
-func (t *turn) begin(c *cluster, b *breakers, now time.Time) {
-	*t = turn{
+// begin makes t a new cycle. It reuses the memory of the cycle that t was: a simulation takes millions of them.
+func (cy *cycle) begin(c *cluster, b *breakers, now time.Time) {
+	*cy = cycle{
 		now:        now,
 		cluster:    c,
-		snapshot:   t.snapshot,
-		unbound:    t.unbound,
-		candidates: t.candidates[:0],
-		ordered:    t.ordered[:0],
-		backlog:    t.backlog[:0],
+		snapshot:   cy.snapshot,
+		unbound:    cy.unbound,
+		candidates: cy.candidates[:0],
+		ordered:    cy.ordered[:0],
+		backlog:    cy.backlog[:0],
 	}
-	t.unbound.update(c, now)
-	t.snapshot.take(c, b, now, &t.unbound)
+	cy.unbound.update(c, now)
+	cy.snapshot.take(c, b, now, &cy.unbound)
 }
 
 // addCandidate adds a group with held pods. Call it in the order of the groups' ids.
-func (t *turn) addCandidate(g *group) *candidate {
-	index := len(t.candidates)
-	t.candidates = slices.Grow(t.candidates, 1)[:index+1]
-	if t.candidates[index] == nil {
-		t.candidates[index] = &candidate{}
+func (cy *cycle) addCandidate(g *group) *candidate {
+	index := len(cy.candidates)
+	cy.candidates = slices.Grow(cy.candidates, 1)[:index+1]
+	if cy.candidates[index] == nil {
+		cy.candidates[index] = &candidate{}
 	}
-	c := t.candidates[index]
-	released, ungated := t.cluster.unbound(g, t.now)
+	c := cy.candidates[index]
+	released, ungated := cy.cluster.unbound(g, cy.now)
 	*c = candidate{
 		group:        g,
 		index:        index,
-		charges:      t.snapshot.prices.appendCharges(c.charges[:0], g, &t.unbound.pending),
+		charges:      cy.snapshot.prices.appendCharges(c.charges[:0], g, &cy.unbound.pending),
 		unboundPods:  released + ungated - g.inboundPods(),
 		stillHeld:    len(g.held.pods),
 		lacksPod:     g.lacksPod(),
@@ -90,7 +90,7 @@ func (t *turn) addCandidate(g *group) *candidate {
 		targetMemory: c.targetMemory,
 	}
 	for i := range c.charges {
-		a := t.snapshot.of(c.charges[i].account)
+		a := cy.snapshot.of(c.charges[i].account)
 		if (c.charges[i].ask.Pulls() || c.charges[i].start.counts()) && !slices.Contains(c.accounts, a) {
 			c.accounts = append(c.accounts, a)
 		}
@@ -99,7 +99,7 @@ func (t *turn) addCandidate(g *group) *candidate {
 		c.heldNodes = heldNodesOf(g)
 		return c
 	}
-	throttled, accounts := t.snapshot.throttledNodes(g)
+	throttled, accounts := cy.snapshot.throttledNodes(g)
 	c.throttledNodes = throttled
 	for _, a := range accounts {
 		a.awaited = true
@@ -107,42 +107,42 @@ func (t *turn) addCandidate(g *group) *candidate {
 	return c
 }
 
-// candidateOf returns the candidate of a group, or nil if it had no held pods when the turn began, or is in the backlog.
-func (t *turn) candidateOf(id core.GroupID) *candidate {
-	i, found := slices.BinarySearchFunc(t.candidates, id, func(c *candidate, id core.GroupID) int { return cmp.Compare(c.group.ID, id) })
+// candidateOf returns the candidate of a group, or nil if it had no held pods when the cycle began, or is in the backlog.
+func (cy *cycle) candidateOf(id core.GroupID) *candidate {
+	i, found := slices.BinarySearchFunc(cy.candidates, id, func(c *candidate, id core.GroupID) int { return cmp.Compare(c.group.ID, id) })
 	if !found {
 		return nil
 	}
-	return t.candidates[i]
+	return cy.candidates[i]
 }
 
-// growingPool returns the scale-up of a pool in this turn, and adds it if need be.
-func (t *turn) growingPool(id core.PoolID) *growingPool {
-	if t.growing == nil {
-		t.growing = map[core.PoolID]*growingPool{}
+// growingPool returns the scale-up of a pool in this cycle, and adds it if need be.
+func (cy *cycle) growingPool(id core.PoolID) *growingPool {
+	if cy.growing == nil {
+		cy.growing = map[core.PoolID]*growingPool{}
 	}
-	if t.growing[id] == nil {
-		t.growing[id] = &growingPool{record: t.cluster.scaleUpOf(id)}
+	if cy.growing[id] == nil {
+		cy.growing[id] = &growingPool{record: cy.cluster.scaleUpOf(id)}
 	}
-	return t.growing[id]
+	return cy.growing[id]
 }
 
 // findTargets gives a candidate its targets for that many pods.
-func (t *turn) findTargets(c *candidate, pods int) {
+func (cy *cycle) findTargets(c *candidate, pods int) {
 	if c.targetMemory == nil {
 		c.targetMemory = &targets{}
 	}
 	c.targets = c.targetMemory
-	c.packing = t.cluster.packingOf(c.group)
+	c.packing = cy.cluster.packingOf(c.group)
 	throttled := c.throttledNodes
-	if len(throttled) > 0 && t.cluster.coversPool(c.group, throttled) {
+	if len(throttled) > 0 && cy.cluster.coversPool(c.group, throttled) {
 		throttled = nil // the plan is for when the quota is back
 	}
-	if c.awaitsNodes() && len(t.justOpened) > 0 {
+	if c.awaitsNodes() && len(cy.justOpened) > 0 {
 		throttled = slices.Clone(throttled)
-		throttled.AddAll(t.justOpened)
+		throttled.AddAll(cy.justOpened)
 	}
-	c.targets.find(&t.snapshot, c.group, pods, throttled)
+	c.targets.find(&cy.snapshot, c.group, pods, throttled)
 	if c.awaitsNodes() {
 		c.targets.expectNodes(min(c.packing.MinNodes, placement.FewestNodes))
 	}
@@ -150,23 +150,23 @@ func (t *turn) findTargets(c *candidate, pods int) {
 
 // releasable returns how many pods may be released at all. Pods with another owner's gate may not, and none may right after
 // the API server refused a release.
-func (t *turn) releasable(c *candidate) int {
-	if c.awaitsReading || t.now.Before(c.group.refusedUntil) {
+func (cy *cycle) releasable(c *candidate) int {
+	if c.awaitsReading || cy.now.Before(c.group.refusedUntil) {
 		return 0
 	}
 	return c.stillHeld - c.group.foreignGated
 }
 
-// mayGo is releasable within the wave, without the pods that have a place already.
-func (t *turn) mayGo(c *candidate) int {
-	return min(t.releasable(c), c.wave.places-c.granted) - c.placesKept
+// mayStart is releasable within the wave, without the pods that have a place already.
+func (cy *cycle) mayStart(c *candidate) int {
+	return min(cy.releasable(c), c.wave.places-c.granted) - c.placesKept
 }
 
 // addDemand adds the cost of a candidate to the demand of its accounts, or takes it off again if times is -1.
-func (t *turn) addDemand(c *candidate, times core.Units) {
+func (cy *cycle) addDemand(c *candidate, times core.Units) {
 	for i := range c.charges {
 		charge := &c.charges[i]
-		a := t.snapshot.of(charge.account)
+		a := cy.snapshot.of(charge.account)
 		units := times * c.need(charge, c.podsWanted())
 		a.demand.Held += units
 		if !c.group.prePulls() {
@@ -190,12 +190,12 @@ func (t *turn) addDemand(c *candidate, times core.Units) {
 const classIdle = core.ClassCI + 1
 
 // unitClass returns the class in which a candidate gets its units.
-func (t *turn) unitClass(c *candidate) core.Class {
+func (cy *cycle) unitClass(c *candidate) core.Class {
 	g := c.group
 	switch {
 	case len(c.firstInLine) > 0:
 		return core.ClassNodeCritical
-	case g.Pinned && !g.PullsFirst && !slices.ContainsFunc(g.held.pods, t.onNeededNode):
+	case g.Pinned && !g.PullsFirst && !slices.ContainsFunc(g.held.pods, cy.onNeededNode):
 		return classIdle
 	case g.Lane == LaneRollback:
 		return min(g.Class, core.ClassRollback)
@@ -204,41 +204,41 @@ func (t *turn) unitClass(c *candidate) core.Class {
 }
 
 // onNeededNode reports whether pods wait for capacity in the pool of a held node.
-func (t *turn) onNeededNode(p *pod) bool {
+func (cy *cycle) onNeededNode(p *pod) bool {
 	n := p.node.Get()
-	return n != nil && t.neededNodes.Has(n.index)
+	return n != nil && cy.neededNodes.Has(n.index)
 }
 
 // eachPullOf tells how many pulls n more pods of a candidate may begin on which account. An account may come several times.
-func (t *turn) eachPullOf(c *candidate, n int, do func(a *accountState, pulls int)) {
+func (cy *cycle) eachPullOf(c *candidate, n int, do func(a *accountState, pulls int)) {
 	if c.hasNextNodes() {
 		for _, next := range c.nextPulls {
-			do(t.snapshot.named(next.Account), 1)
+			do(cy.snapshot.named(next.Account), 1)
 		}
 		return
 	}
 	for i := range c.charges {
 		if pulls := c.charges[i].pullsFor(c.podsAnywhere(), n); pulls > 0 {
-			do(t.snapshot.of(c.charges[i].account), pulls)
+			do(cy.snapshot.of(c.charges[i].account), pulls)
 		}
 	}
 }
 
 // release writes into the decision that n pods of a candidate start, and what they may cost. It asks no constraint.
-func (t *turn) release(c *candidate, n int, reason core.Reason) {
+func (cy *cycle) release(c *candidate, n int, reason core.Reason) {
 	if n <= 0 {
 		return
 	}
-	index := t.releaseIndex(c, reason)
-	r := &t.decision.Releases[index]
+	index := cy.releaseIndex(c, reason)
+	r := &cy.decision.Releases[index]
 	for _, cost := range c.costOf(n) {
-		t.snapshot.named(cost.Account).used += cost.Units
+		cy.snapshot.named(cost.Account).used += cost.Units
 		r.Cost = addCost(r.Cost, cost)
 	}
-	t.eachPullOf(c, n, func(a *accountState, pulls int) { a.pullsToStart += pulls })
+	cy.eachPullOf(c, n, func(a *accountState, pulls int) { a.pullsToStart += pulls })
 	for i := range c.charges {
 		if charge := &c.charges[i]; charge.start.measured {
-			t.snapshot.of(charge.account).startsToCome += c.startsOf(charge, n)
+			cy.snapshot.of(charge.account).startsToCome += c.startsOf(charge, n)
 		}
 	}
 	r.Count += n
@@ -248,7 +248,7 @@ func (t *turn) release(c *candidate, n int, reason core.Reason) {
 		}
 		c.firstInLine = c.firstInLine[named:]
 	}
-	t.unbound.pending.add(c.group, n)
+	cy.unbound.pending.add(c.group, n)
 	c.granted += n
 	c.stillHeld -= n
 	switch {
@@ -268,40 +268,40 @@ func (t *turn) release(c *candidate, n int, reason core.Reason) {
 }
 
 // releaseThese releases the given pods, and names them in the decision.
-func (t *turn) releaseThese(c *candidate, pods []*pod, reason core.Reason) {
+func (cy *cycle) releaseThese(c *candidate, pods []*pod, reason core.Reason) {
 	if len(pods) == 0 {
 		return
 	}
 	if c.group.Pinned {
-		t.chooseNodes(c, pods)
+		cy.chooseNodes(c, pods)
 	}
-	t.release(c, len(pods), reason)
+	cy.release(c, len(pods), reason)
 	if !c.group.Pinned {
-		t.decision.Releases[len(t.decision.Releases)-1].Pods = ids(pods)
+		cy.decision.Releases[len(cy.decision.Releases)-1].Pods = ids(pods)
 	}
 }
 
 // chooseNodes sets the held nodes that are released next, and what they pull.
-func (t *turn) chooseNodes(c *candidate, nodes []*pod) {
+func (cy *cycle) chooseNodes(c *candidate, nodes []*pod) {
 	c.heldNodes.next = nodes
 	c.nextPulls = nil
 	for _, p := range nodes {
-		c.nextPulls = append(c.nextPulls, t.snapshot.prices.newPulls(c.group, p.node.Get())...)
+		c.nextPulls = append(c.nextPulls, cy.snapshot.prices.newPulls(c.group, p.node.Get())...)
 	}
 }
 
 // aimAt sets the node that the next pod goes to, and what it pulls there.
-func (t *turn) aimAt(c *candidate, to *placement.Node) {
+func (cy *cycle) aimAt(c *candidate, to *placement.Node) {
 	c.next = to
-	c.nextPulls = t.snapshot.prices.newPulls(c.group, c.targets.node(to))
-	to.JoinCosts = t.snapshot.prices.joinCosts(c.group, c.targets.node(to))
-	to.JoinAsks = t.snapshot.prices.joinAsks(c.group, c.targets.node(to))
+	c.nextPulls = cy.snapshot.prices.newPulls(c.group, c.targets.node(to))
+	to.JoinCosts = cy.snapshot.prices.joinCosts(c.group, c.targets.node(to))
+	to.JoinAsks = cy.snapshot.prices.joinAsks(c.group, c.targets.node(to))
 }
 
 // releaseIndex returns the index of the Release that the next pods of a candidate belong to, and adds one if needed.
 // Pods with the same Reason share a Release, unless they are named or have a place on another node. Held nodes
 // are always named.
-func (t *turn) releaseIndex(c *candidate, reason core.Reason) int {
+func (cy *cycle) releaseIndex(c *candidate, reason core.Reason) int {
 	named := len(c.firstInLine) > 0
 	if named {
 		reason = core.Override
@@ -309,19 +309,19 @@ func (t *turn) releaseIndex(c *candidate, reason core.Reason) int {
 	sameNaming := func(r *Release) bool { return (len(r.Pods) > 0) == named }
 	next := Release{Group: c.group.ID, Reason: reason, Nodes: c.wave.nodes, Early: c.early}
 	if c.next == nil {
-		next.ReservesOnly = reason == core.Budget && c.group.PullsFirst && len(c.heldNodes.next) == 1 && t.snapshot.wastesPrePull(c.heldNodes.next[0])
+		next.ReservesOnly = reason == core.Budget && c.group.PullsFirst && len(c.heldNodes.next) == 1 && cy.snapshot.wastesPrePull(c.heldNodes.next[0])
 		for _, i := range c.releases {
-			r := &t.decision.Releases[i]
+			r := &cy.decision.Releases[i]
 			if r.Reason == reason && r.Node == "" && r.ReservesOnly == next.ReservesOnly && (c.group.Pinned || sameNaming(r)) {
 				return i
 			}
 		}
-		return t.addRelease(c, next)
+		return cy.addRelease(c, next)
 	}
 	next.Node = c.targets.node(c.next).ID
-	next.Only = c.group.Follow.Nominate
+	next.Nominate = c.group.Follow.Nominate
 	next.Rank = c.group.rankBeside(c.next.Pods)
-	if i, known := c.releaseTo[c.next.Index]; known && sameNaming(&t.decision.Releases[i]) && t.decision.Releases[i].Only == next.Only {
+	if i, known := c.releaseTo[c.next.Index]; known && sameNaming(&cy.decision.Releases[i]) && cy.decision.Releases[i].Nominate == next.Nominate {
 		return i
 	}
 	switch c.group.Lane {
@@ -330,29 +330,29 @@ func (t *turn) releaseIndex(c *candidate, reason core.Reason) int {
 	case LaneRepair:
 		next.Reason = core.Repair
 	}
-	return t.addRelease(c, next)
+	return cy.addRelease(c, next)
 }
 
-func (t *turn) addRelease(c *candidate, r Release) int {
-	index := len(t.decision.Releases)
+func (cy *cycle) addRelease(c *candidate, r Release) int {
+	index := len(cy.decision.Releases)
 	c.releases = append(c.releases, index)
-	t.decision.Releases = append(t.decision.Releases, r)
+	cy.decision.Releases = append(cy.decision.Releases, r)
 	return index
 }
 
-// updateRoom takes the pods that this turn released off the capacity that is left for a candidate.
-func (t *turn) updateRoom(c *candidate) {
+// updateCapacity takes the pods that this cycle released off the capacity that is left for a candidate.
+func (cy *cycle) updateCapacity(c *candidate) {
 	if !c.grows() {
 		return
 	}
-	var room int
-	if t.cluster.addsNodes(c.group) {
-		room = t.unbound.pending.roomFor(c.group)
+	var capacity int
+	if cy.cluster.addsNodes(c.group) {
+		capacity = cy.unbound.pending.capacityFor(c.group)
 	} else {
-		room = max(0, t.cluster.topologyOf(c.group).roomUntilNodesOpen(c.group)-c.placed)
+		capacity = max(0, cy.cluster.topologyOf(c.group).capacityUntilNodesOpen(c.group)-c.placed)
 	}
 	for i := range c.charges {
-		c.charges[i].ask.Room = room
+		c.charges[i].ask.Capacity = capacity
 	}
 }
 
@@ -364,20 +364,20 @@ const (
 )
 
 // wakeAt asks for a decision at a time when more pods may be released.
-func (t *turn) wakeAt(when time.Time) {
-	t.dueAt = quota.Earlier(t.dueAt, when)
-	t.lookAgain(when)
+func (cy *cycle) wakeAt(when time.Time) {
+	cy.dueAt = quota.Earlier(cy.dueAt, when)
+	cy.lookAgain(when)
 }
 
-// expireAt says that the decision does not stand beyond some time. The usual pace of turns is soon enough for the next.
-func (t *turn) expireAt(when time.Time) { t.expiresAt = quota.Earlier(t.expiresAt, when) }
+// expireAt says that the decision does not stand beyond some time. The usual pace of cycles is soon enough for the next.
+func (cy *cycle) expireAt(when time.Time) { cy.expiresAt = quota.Earlier(cy.expiresAt, when) }
 
 // firstDeadline returns until when the decision stands at most, or zero.
-func (t *turn) firstDeadline() time.Time { return quota.Earlier(t.dueAt, t.expiresAt) }
+func (cy *cycle) firstDeadline() time.Time { return quota.Earlier(cy.dueAt, cy.expiresAt) }
 
 // lookAgain asks for a decision at a time when more may be known.
-func (t *turn) lookAgain(when time.Time) {
-	t.decision.Wake = quota.Earlier(t.decision.Wake, quota.Later(t.now.Add(minSleep), when))
+func (cy *cycle) lookAgain(when time.Time) {
+	cy.decision.Wake = quota.Earlier(cy.decision.Wake, quota.Later(cy.now.Add(minSleep), when))
 }
 
 const probeJitter = 0.1 // accounts and clusters differ by so much of the interval, so that they do not all ask at once
@@ -387,13 +387,13 @@ const readingWithin = 2 * time.Second
 
 // waitsForProbe reports whether a probe is due within readingWithin, and none was sent since the candidate's pods were created. An
 // idle account is probed every 5 minutes, and others may have taken the last units since.
-func (t *turn) waitsForProbe(c *candidate, a *accountState) bool {
+func (cy *cycle) waitsForProbe(c *candidate, a *accountState) bool {
 	until := c.group.heldSince.Add(readingWithin)
 	due := a.ledger.NextProbe(true, probeJitter)
-	waits := !a.unlimited && !due.IsZero() && due.Before(until) && t.now.Before(until) && a.ledger.LastAttempt().Before(c.group.heldSince)
+	waits := !a.unlimited && !due.IsZero() && due.Before(until) && cy.now.Before(until) && a.ledger.LastAttempt().Before(c.group.heldSince)
 	if waits {
-		t.wakeAt(until)
-		t.expireAt(t.now) // any probe result ends the wait
+		cy.wakeAt(until)
+		cy.expireAt(cy.now) // any probe result ends the wait
 	}
 	return waits
 }

@@ -32,8 +32,8 @@ const bookEvery = 2 * time.Second
 // of a scale-up. These numbers change with every pod, and no decision depends on them.
 const inFlightEvery = 30 * time.Second
 
-// Books writes the statuses of PullBudgets and PacePolicies. Only the controller's turns use it, so it has no lock.
-type Books struct {
+// Writer writes the statuses of PullBudgets and PacePolicies. Only the controller's cycles use it, so it has no lock.
+type Writer struct {
 	client     client.Client
 	orders     *Orders
 	prover     *Prover                   // knows whether new pods get the gate; may be nil
@@ -66,44 +66,44 @@ func (w *writtenStatus) isCurrent(now time.Time, next v1alpha1.PullBudgetStatus)
 	return equality.Semantic.DeepEqual(next, w.status)
 }
 
-// NewBooks returns books that add the orders of people and the answers of a prover.
-func NewBooks(c client.Client, orders *Orders, prover *Prover) *Books {
-	return &Books{client: c, orders: orders, prover: prover, written: map[string]*writtenStatus{}}
+// NewWriter returns books that add the orders of people and the answers of a prover.
+func NewWriter(c client.Client, orders *Orders, prover *Prover) *Writer {
+	return &Writer{client: c, orders: orders, prover: prover, written: map[string]*writtenStatus{}}
 }
 
 // Write brings every status up to date. With booked set there are new releases or evictions, which must be on record
 // before they happen: it writes the PullBudgets at once, and leaves PacePolicies for later.
-func (b *Books) Write(ctx context.Context, now time.Time, t *Turn, booked bool) error {
-	maps.DeleteFunc(b.written, func(name string, _ *writtenStatus) bool { return t.Budgets[name] == nil })
-	maps.DeleteFunc(b.orders.overrides, func(name string, _ []v1alpha1.OverrideRecord) bool { return t.Budgets[name] == nil })
+func (b *Writer) Write(ctx context.Context, now time.Time, cy *Cycle, booked bool) error {
+	maps.DeleteFunc(b.written, func(name string, _ *writtenStatus) bool { return cy.Budgets[name] == nil })
+	maps.DeleteFunc(b.orders.overrides, func(name string, _ []v1alpha1.OverrideRecord) bool { return cy.Budgets[name] == nil })
 	views := map[core.AccountID]engine.View{}
-	for _, v := range t.Decision.Accounts {
+	for _, v := range cy.Decision.Accounts {
 		views[v.Account] = v
 	}
 	states := map[core.AccountID]engine.AccountState{}
-	for _, s := range t.State.Accounts {
+	for _, s := range cy.State.Accounts {
 		states[s.Account] = s
 	}
-	crowded := map[string][]engine.Crowded{}
-	for _, c := range t.Crowded {
-		name := t.Tracker.BudgetOf(c.Account)
-		crowded[name] = append(crowded[name], c)
+	concentrated := map[string][]engine.Crowded{}
+	for _, c := range cy.Concentrated {
+		name := cy.Tracker.BudgetOf(c.Account)
+		concentrated[name] = append(concentrated[name], c)
 	}
 	notEvicted := map[string][]engine.BlockedEviction{}
-	for _, blocked := range t.NotEvicted {
-		name := t.Tracker.BudgetOf(blocked.Account)
+	for _, blocked := range cy.NotEvicted {
+		name := cy.Tracker.BudgetOf(blocked.Account)
 		notEvicted[name] = append(notEvicted[name], blocked)
 	}
-	evictions := evictionsByBudget(t)
-	scaleUps := scaleUpsByBudget(t)
-	firstBudget := t.firstBudget()
-	holds := sync.OnceValue(func() map[string][]workloadHold { return holdsByBudget(t) })
-	ownImages := ownImagesOf(ctx, b.client, t)
-	foundInUse := sync.OnceValue(t.Tracker.FoundInUse)
+	evictions := evictionsByBudget(cy)
+	scaleUps := scaleUpsByBudget(cy)
+	firstBudget := cy.firstBudget()
+	holds := sync.OnceValue(func() map[string][]workloadHold { return holdsByBudget(cy) })
+	ownImages := ownImagesOf(ctx, b.client, cy)
+	foundInUse := sync.OnceValue(cy.Tracker.FoundInUse)
 	var group errgroup.Group
-	errs := make(chan error, len(t.Budgets)) // the group would keep only the first error
-	group.SetLimit(8)                        // a write may take long on a busy API server
-	for name, budget := range t.Budgets {
+	errs := make(chan error, len(cy.Budgets)) // the group would keep only the first error
+	group.SetLimit(8)                         // a write may take long on a busy API server
+	for name, budget := range cy.Budgets {
 		last := b.written[name]
 		if last == nil || last.uid != budget.UID || last.writtenAt.IsZero() {
 			last = &writtenStatus{uid: budget.UID, status: budget.Status}
@@ -114,20 +114,20 @@ func (b *Books) Write(ctx context.Context, now time.Time, t *Turn, booked bool) 
 			continue
 		}
 		next := v1alpha1.PullBudgetStatus{ObservedGeneration: budget.Generation, Conditions: slices.Clone(last.status.Conditions), Overrides: b.orders.overrides[name],
-			AtRisk: v1alpha1.AtRiskOf(t.Risks[name]), Crowded: v1alpha1.NewCrowdedStatus(crowded[name]),
+			AtRisk: v1alpha1.AtRiskOf(cy.Risks[name]), Crowded: v1alpha1.NewCrowdedStatus(concentrated[name]),
 			NotEvicted: v1alpha1.NewNotEvictedStatus(notEvicted[name]), Evictions: evictions[name], ScaleUps: scaleUpStatuses}
 		if name == firstBudget {
-			next.BootTimes = v1alpha1.NewBootTimes(t.State.BootTimes)
+			next.BootTimes = v1alpha1.NewBootTimes(cy.State.BootTimes)
 		}
-		next.Holds = holdsStatus(now, t, holds()[name], last.status.Holds)
-		for _, id := range t.Tracker.Accounts(name) {
+		next.Holds = holdsStatus(now, cy, holds()[name], last.status.Holds)
+		for _, id := range cy.Tracker.Accounts(name) {
 			view := views[id]
 			view.Account = id
 			next.Accounts = append(next.Accounts, v1alpha1.AccountStatusOf(view, states[id]))
 		}
-		setConditions(&next.Conditions, budget.Generation, now, readyCondition("PullBudget", name, t), readingCondition(next.Accounts, budget, t.Tracker.Anonymous(name)),
+		setConditions(&next.Conditions, budget.Generation, now, readyCondition("PullBudget", name, cy), readingCondition(next.Accounts, budget, cy.Tracker.Anonymous(name)),
 			flowingCondition(next.Accounts), sufficientCondition(next.Accounts), ownImageCondition(ownImages[name]))
-		setPullSecrets(&next, last.status.AnonymousPullSecrets, budget, now, t)
+		setPullSecrets(&next, last.status.AnonymousPullSecrets, budget, now, cy)
 		setNodeRequests(&next, now, scaleUps[name])
 		setUnused(&next, budget, now, ruleset.MayExpire(budget) && !foundInUse().Has(name))
 		group.Go(func() error {
@@ -142,36 +142,36 @@ func (b *Books) Write(ctx context.Context, now time.Time, t *Turn, booked bool) 
 	if booked {
 		return err
 	}
-	return errors.Join(err, b.writePolicies(ctx, now, t))
+	return errors.Join(err, b.writePolicies(ctx, now, cy))
 }
 
 // evictionsByBudget returns the records that each PullBudget stores. A record whose account is gone still counts, so the first
 // PullBudget takes it.
-func evictionsByBudget(t *Turn) map[string][]v1alpha1.WorkloadEvictions {
-	if len(t.State.Evictions) == 0 || len(t.Budgets) == 0 {
+func evictionsByBudget(cy *Cycle) map[string][]v1alpha1.WorkloadEvictions {
+	if len(cy.State.Evictions) == 0 || len(cy.Budgets) == 0 {
 		return nil
 	}
-	first := t.firstBudget()
+	first := cy.firstBudget()
 	byBudget := map[string][]v1alpha1.WorkloadEvictions{}
-	for _, record := range t.State.Evictions {
-		name := cmp.Or(t.Tracker.BudgetOf(record.Account), first)
+	for _, record := range cy.State.Evictions {
+		name := cmp.Or(cy.Tracker.BudgetOf(record.Account), first)
 		byBudget[name] = append(byBudget[name], v1alpha1.NewWorkloadEvictions(record))
 	}
 	return byBudget
 }
 
 // ownImagesOf returns Pace's own image for each PullBudget that covers it.
-func ownImagesOf(ctx context.Context, reader client.Reader, t *Turn) map[string]core.Image {
+func ownImagesOf(ctx context.Context, reader client.Reader, cy *Cycle) map[string]core.Image {
 	var self corev1.Pod
 	var namespace corev1.Namespace
-	if t.Rules == nil || !tryGet(ctx, reader, t.Self, &self) {
+	if cy.Rules == nil || !tryGet(ctx, reader, cy.Self, &self) {
 		return nil
 	}
 	if !tryGet(ctx, reader, client.ObjectKey{Name: self.Namespace}, &namespace) {
 		return nil
 	}
 	images := map[string]core.Image{}
-	for _, image := range t.Rules.Budgeted(&self.Spec, namespace.Labels) {
+	for _, image := range cy.Rules.Budgeted(&self.Spec, namespace.Labels) {
 		images[image.Budget] = image.Image
 	}
 	return images
@@ -195,7 +195,7 @@ func setConditions(list *[]metav1.Condition, generation int64, now time.Time, co
 	}
 }
 
-func (b *Books) writeBudget(ctx context.Context, now time.Time, name string, last *writtenStatus, next v1alpha1.PullBudgetStatus) error {
+func (b *Writer) writeBudget(ctx context.Context, now time.Time, name string, last *writtenStatus, next v1alpha1.PullBudgetStatus) error {
 	if last.isCurrent(now, next) {
 		return nil
 	}
@@ -221,24 +221,24 @@ func (b *Books) writeBudget(ctx context.Context, now time.Time, name string, las
 	return nil
 }
 
-func (b *Books) writePolicies(ctx context.Context, now time.Time, t *Turn) error {
+func (b *Writer) writePolicies(ctx context.Context, now time.Time, cy *Cycle) error {
 	if now.Sub(b.policiesAt) < bookEvery {
 		return nil
 	}
 	b.policiesAt = now
-	held, slipped, older, unpaced := t.Tracker.HeldByPolicy(), t.Tracker.Slipped(), t.Tracker.Overlapped(), t.Tracker.Unpaced()
-	unknown := t.Tracker.UnknownRegistries()
-	for _, name := range slices.Sorted(maps.Keys(t.Policies)) {
-		policy := t.Policies[name]
+	held, slipped, older, unpaced := cy.Tracker.HeldByPolicy(), cy.Tracker.Slipped(), cy.Tracker.Overlapped(), cy.Tracker.Unpaced()
+	unknown := cy.Tracker.UnknownRegistries()
+	for _, name := range slices.Sorted(maps.Keys(cy.Policies)) {
+		policy := cy.Policies[name]
 		next := policy.DeepCopy()
 		s := &next.Status
 		s.Held, s.ObservedGeneration = int32(min(held[name], math.MaxInt32)), policy.Generation
-		s.Slipped, s.NewestSlipped = int32(min(slipped[name], math.MaxInt32)), t.Tracker.NewestSlipped(name)
-		s.AutoscalerNamespace = t.Tracker.AutoscalerNamespace()
-		if watched := t.Shadows[name]; watched != nil {
+		s.Slipped, s.NewestSlipped = int32(min(slipped[name], math.MaxInt32)), cy.Tracker.NewestSlipped(name)
+		s.AutoscalerNamespace = cy.Tracker.AutoscalerNamespace()
+		if watched := cy.Shadows[name]; watched != nil {
 			s.Shadow = watched
 		}
-		setConditions(&s.Conditions, policy.Generation, now, readyCondition("PacePolicy", name, t), appliesCondition(older[name]), slippedCondition(*s))
+		setConditions(&s.Conditions, policy.Generation, now, readyCondition("PacePolicy", name, cy), appliesCondition(older[name]), slippedCondition(*s))
 		setIf := func(applies bool, c metav1.Condition) {
 			if applies {
 				setConditions(&s.Conditions, policy.Generation, now, c)
@@ -247,13 +247,13 @@ func (b *Books) writePolicies(ctx context.Context, now time.Time, t *Turn) error
 			}
 		}
 		_, holds := policy.Spec.HoldsNodes()
-		withheld := t.Rules != nil && t.Rules.WithoutPacing() && !policy.Spec.OnlyPullsFirst()
-		setIf(holds && !withheld, nodesCondition(name, t))
+		withheld := cy.Rules != nil && cy.Rules.WithoutPacing() && !policy.Spec.OnlyPullsFirst()
+		setIf(holds && !withheld, nodesCondition(name, cy))
 		setIf(withheld, newCondition(v1alpha1.ConditionPacingWithheld, "True", "InstalledWithoutPacing",
 			"Pace only pulls first, because it was installed with --without-pacing (chart value pacing=false, component without-pacing); set pullFirst.only, or install it with --without-pacing=false"))
 		setIf(older[name].Older != "", newCondition("Overlapped", "True", "OlderRules",
 			fmt.Sprintf("PacePolicy %q is older and takes precedence for pods that both select; narrow one of the selectors", older[name].Older)))
-		setIf(len(unpaced) > 0, unpacedCondition(unpaced, t.Budgets))
+		setIf(len(unpaced) > 0, unpacedCondition(unpaced, cy.Budgets))
 		setIf(len(unknown) > 0, unknownRegistryCondition(unknown))
 		b.prover.fill(policy.Generation, s)
 		if equality.Semantic.DeepEqual(policy.Status, next.Status) {

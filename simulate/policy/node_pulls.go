@@ -14,26 +14,26 @@ import (
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
-// errands tells the engine of images that come to a node without a pod of a workload: those that a new node pulls
+// nodePulls tells the engine of images that come to a node without a pod of a workload: those that a new node pulls
 // for itself, those that a DaemonSet rolls out, and those of PrePulls.
-type errands struct {
+type nodePulls struct {
 	*feed
 	registries *registries
 	nodes      *nodes
-	byNode     map[model.NodeID][]*errand // not done yet
-	byGroup    map[core.GroupID][]*errand // the same
-	pulls      [][]errandPull             // by node: the images of the errands that are released
+	byNode     map[model.NodeID][]*nodePull // not done yet
+	byGroup    map[core.GroupID][]*nodePull // the same
+	pulls      [][]nodePullImage            // by node: the images of the nodePulls that are released
 }
 
-// errandPull is one image of an errand. Each of millions of attempts looks it up, so it has all that they need.
-type errandPull struct {
+// nodePullImage is one image of a node pull. Each of millions of attempts looks it up, so it has all that they need.
+type nodePullImage struct {
 	image     model.ImageID
 	pod       core.PodID
 	daemonSet *scenario.Workload
 }
 
-// errand is images on their way to one node. For the engine it is a pod.
-type errand struct {
+// nodePull is images on their way to one node. For the engine it is a pod.
+type nodePull struct {
 	engine.Pod
 	group  engine.Group // without its images
 	images []model.ImageID
@@ -46,19 +46,19 @@ type errand struct {
 // isNewNode reports whether a group stands for what new nodes pull for themselves.
 func isNewNode(group core.GroupID) bool { return strings.HasPrefix(string(group), bundlePrefix) }
 
-// begin adds an errand. pod says whether it waits for its release, and until when.
-func (e *errands) begin(pod engine.Pod, group engine.Group, node model.NodeID, images []model.ImageID) *errand {
+// begin adds a node pull. pod says whether it waits for its release, and until when.
+func (e *nodePulls) begin(pod engine.Pod, group engine.Group, node model.NodeID, images []model.ImageID) *nodePull {
 	name := e.nodes.names[node]
 	pod.ID, pod.Group, pod.Created, pod.Node = core.PodID(string(group.ID)+"/"+string(name)), group.ID, e.now(), name
-	added := &errand{Pod: pod, group: group, images: images, index: len(e.byGroup[group.ID])}
+	added := &nodePull{Pod: pod, group: group, images: images, index: len(e.byGroup[group.ID])}
 	e.byNode[node] = append(e.byNode[node], added)
 	e.byGroup[group.ID] = append(e.byGroup[group.ID], added)
 	e.update(node, added)
 	return added
 }
 
-// nodeJoined begins the errand for what a new node pulls for itself.
-func (e *errands) nodeJoined(id model.NodeID) {
+// nodeJoined begins the node pull for what a new node pulls for itself.
+func (e *nodePulls) nodeJoined(id model.NodeID) {
 	node := e.world.Node(id)
 	images := e.nodes.daemonImages(node.Pool)
 	switch {
@@ -69,24 +69,24 @@ func (e *errands) nodeJoined(id model.NodeID) {
 	}
 }
 
-// nodeGone ends the errands of a node.
-func (e *errands) nodeGone(id model.NodeID) {
-	for _, errand := range e.byNode[id] {
-		e.nodeNews = append(e.nodeNews, engine.Event{PodGone: errand.ID})
+// nodeGone ends the nodePulls of a node.
+func (e *nodePulls) nodeGone(id model.NodeID) {
+	for _, nodePull := range e.byNode[id] {
+		e.nodeNews = append(e.nodeNews, engine.Event{PodGone: nodePull.ID})
 	}
 	e.forgetNode(id)
 }
 
-func (e *errands) forgetNode(id model.NodeID) {
-	for _, errand := range e.byNode[id] {
-		e.leaveGroup(errand)
+func (e *nodePulls) forgetNode(id model.NodeID) {
+	for _, nodePull := range e.byNode[id] {
+		e.leaveGroup(nodePull)
 	}
 	delete(e.byNode, id)
 	e.indexPulls(id)
 }
 
-// leaveGroup takes an errand out of its group, whose order means nothing.
-func (e *errands) leaveGroup(done *errand) {
+// leaveGroup takes a node pull out of its group, whose order means nothing.
+func (e *nodePulls) leaveGroup(done *nodePull) {
 	members := e.byGroup[done.Group]
 	last := members[len(members)-1]
 	last.index = done.index
@@ -97,8 +97,8 @@ func (e *errands) leaveGroup(done *errand) {
 	}
 }
 
-// update tells how far an errand is, and forgets one that is done.
-func (e *errands) update(node model.NodeID, changed *errand) {
+// update tells how far a node pull is, and forgets one that is done.
+func (e *nodePulls) update(node model.NodeID, changed *nodePull) {
 	changed.group.Images = e.registries.uses(changed.images)
 	changed.Pod = intake.Brings(changed.Pod, changed.group.Images, func(image core.Image) bool {
 		return e.world.Holds(node, model.ImageID(slices.Index(e.registries.images, image)))
@@ -111,42 +111,42 @@ func (e *errands) update(node model.NodeID, changed *errand) {
 	e.signal()
 }
 
-func (e *errands) end(node model.NodeID, done *errand) {
+func (e *nodePulls) end(node model.NodeID, done *nodePull) {
 	e.nodeNews = append(e.nodeNews, engine.Event{PodGone: done.ID})
-	e.byNode[node] = slices.DeleteFunc(e.byNode[node], func(other *errand) bool { return other == done })
+	e.byNode[node] = slices.DeleteFunc(e.byNode[node], func(other *nodePull) bool { return other == done })
 	e.leaveGroup(done)
 }
 
-// updateAll tells of all errands of a node, for an engine that starts. A controller that starts finds no pod that a rollout has
+// updateAll tells of all nodePulls of a node, for an engine that starts. A controller that starts finds no pod that a rollout has
 // replaced, so it reserves no quota for the image of such a pod, which never comes.
-func (e *errands) updateAll(node model.NodeID) {
-	for _, errand := range slices.Clone(e.byNode[node]) {
-		if errand.daemonSet != nil && isGone(e.world.Pod(errand.puller)) {
-			e.end(node, errand)
+func (e *nodePulls) updateAll(node model.NodeID) {
+	for _, nodePull := range slices.Clone(e.byNode[node]) {
+		if nodePull.daemonSet != nil && isGone(e.world.Pod(nodePull.puller)) {
+			e.end(node, nodePull)
 			e.indexPulls(node)
 		} else {
-			e.update(node, errand)
+			e.update(node, nodePull)
 		}
 	}
 }
 
-// indexPulls lists the pulls of a node anew. Call it after its errands have changed.
-func (e *errands) indexPulls(node model.NodeID) {
-	e.pulls = append(e.pulls, make([][]errandPull, max(0, int(node)+1-len(e.pulls)))...)
-	var pulls []errandPull
+// indexPulls lists the pulls of a node anew. Call it after its nodePulls have changed.
+func (e *nodePulls) indexPulls(node model.NodeID) {
+	e.pulls = append(e.pulls, make([][]nodePullImage, max(0, int(node)+1-len(e.pulls)))...)
+	var pulls []nodePullImage
 	for _, known := range e.byNode[node] {
 		for i, image := range known.images {
 			if known.Phase == engine.PodBound && !slices.Contains(known.images[:i], image) {
-				pulls = append(pulls, errandPull{image: image, pod: known.ID, daemonSet: known.daemonSet})
+				pulls = append(pulls, nodePullImage{image: image, pod: known.ID, daemonSet: known.daemonSet})
 			}
 		}
 	}
 	e.pulls[node] = pulls
 }
 
-// pulling yields the errands that pull an image to a node.
-func (e *errands) pulling(node model.NodeID, image model.ImageID) iter.Seq[errandPull] {
-	return func(yield func(errandPull) bool) {
+// pulling yields the nodePulls that pull an image to a node.
+func (e *nodePulls) pulling(node model.NodeID, image model.ImageID) iter.Seq[nodePullImage] {
+	return func(yield func(nodePullImage) bool) {
 		if int(node) >= len(e.pulls) {
 			return
 		}
@@ -158,9 +158,9 @@ func (e *errands) pulling(node model.NodeID, image model.ImageID) iter.Seq[erran
 	}
 }
 
-// daemonPulls takes in that a pod of a DaemonSet pulls. If no errand explains it, the DaemonSet has another image:
-// nothing else in a scenario shows that. A pod that Pace may evict always gets an errand of its own.
-func (e *errands) daemonPulls(pull model.Event) {
+// daemonPulls takes in that a pod of a DaemonSet pulls. If no node pull explains it, the DaemonSet has another image:
+// nothing else in a scenario shows that. A pod that Pace may evict always gets a node pull of its own.
+func (e *nodePulls) daemonPulls(pull model.Event) {
 	var evictable *scenario.Workload
 	if id := e.world.Pod(pull.Puller).Workload; id != model.None && !ownerOf(&e.spec.Workloads[id]).System {
 		evictable = &e.spec.Workloads[id]
@@ -188,10 +188,10 @@ func (e *errands) daemonPulls(pull model.Event) {
 	e.indexPulls(pull.Node)
 }
 
-// evict evicts the pod of a DaemonSet that an errand stands for. Its successor gets another errand when it pulls.
-func (e *errands) evict(id core.PodID) {
+// evict evicts the pod of a DaemonSet that a node pull stands for. Its successor gets another node pull when it pulls.
+func (e *nodePulls) evict(id core.PodID) {
 	node := nodeNumber(core.NodeID(id[strings.LastIndex(string(id), "/")+1:]))
-	i := slices.IndexFunc(e.byNode[node], func(known *errand) bool { return known.ID == id })
+	i := slices.IndexFunc(e.byNode[node], func(known *nodePull) bool { return known.ID == id })
 	evicted := e.byNode[node][i]
 	e.world.Evict(evicted.puller)
 	e.end(node, evicted)
@@ -200,22 +200,22 @@ func (e *errands) evict(id core.PodID) {
 }
 
 // pulled takes in that a node has an image which no pod of a workload pulled.
-func (e *errands) pulled(node model.NodeID, image model.ImageID) {
-	for _, errand := range slices.Clone(e.byNode[node]) {
-		newNode := isNewNode(errand.group.ID)
+func (e *nodePulls) pulled(node model.NodeID, image model.ImageID) {
+	for _, nodePull := range slices.Clone(e.byNode[node]) {
+		newNode := isNewNode(nodePull.group.ID)
 		if newNode { // a DaemonSet may have got another image meanwhile: the earlier one never comes
-			errand.images = e.nodes.daemonImages(e.world.Node(node).Pool)
+			nodePull.images = e.nodes.daemonImages(e.world.Node(node).Pool)
 		}
-		if errand.Phase == engine.PodBound && (newNode || slices.Contains(errand.images, image)) {
-			e.update(node, errand)
+		if nodePull.Phase == engine.PodBound && (newNode || slices.Contains(nodePull.images, image)) {
+			e.update(node, nodePull)
 		}
 	}
 }
 
-// release lets an errand go, and calls wrote with the time at which each write is done.
-func (e *errands) release(r engine.Release, id core.PodID, decision string, wrote func(time.Duration)) {
+// release lets a node pull go, and calls wrote with the time at which each write is done.
+func (e *nodePulls) release(r engine.Release, id core.PodID, decision string, wrote func(time.Duration)) {
 	node := model.NodeID(numberIn(string(id), string(r.Group)+"/"+nodePrefix))
-	i := slices.IndexFunc(e.byNode[node], func(known *errand) bool { return known.ID == id })
+	i := slices.IndexFunc(e.byNode[node], func(known *nodePull) bool { return known.ID == id })
 	if i < 0 {
 		return
 	}
@@ -232,10 +232,10 @@ func (e *errands) release(r engine.Release, id core.PodID, decision string, wrot
 	e.update(node, released)
 }
 
-// count returns how many errands of a group wait, and how many are on their way.
-func (e *errands) count(group core.GroupID) (waiting, underWay int) {
-	for _, errand := range e.byGroup[group] {
-		if errand.Phase == engine.PodGated {
+// count returns how many nodePulls of a group wait, and how many are on their way.
+func (e *nodePulls) count(group core.GroupID) (waiting, underWay int) {
+	for _, nodePull := range e.byGroup[group] {
+		if nodePull.Phase == engine.PodGated {
 			waiting++
 		} else {
 			underWay++

@@ -25,9 +25,9 @@ import (
 	"github.com/pullpace/pace/test/shop"
 )
 
-// BenchmarkTurnWithWaitingWorkloads measures one whole turn with default settings, from observing to the heartbeat, while
+// BenchmarkCycleWithWaitingWorkloads measures one whole cycle with default settings, from observing to the heartbeat, while
 // Deployments wait for an exhausted quota. Turns are one second apart, so each bears its share of the periodic work.
-func BenchmarkTurnWithWaitingWorkloads(b *testing.B) {
+func BenchmarkCycleWithWaitingWorkloads(b *testing.B) {
 	for _, workloads := range []int{200, 2000} {
 		b.Run(fmt.Sprint(workloads), func(b *testing.B) {
 			ctx := log.IntoContext(b.Context(), logr.Discard())
@@ -54,7 +54,7 @@ const podsPerWaitingWorkload = 4
 
 // waitingCluster is a leader in a cluster of 50 nodes, in which many Deployments wait.
 type waitingCluster struct {
-	turn    *turn
+	cycle   *cycle
 	clock   *clocktesting.FakeClock
 	metrics *prometheus.Registry
 }
@@ -74,7 +74,7 @@ func newWaitingCluster(ctx context.Context, b *testing.B, workloads int) *waitin
 
 	cluster := &waitingCluster{clock: clocktesting.NewFakeClock(shop.Start), metrics: prometheus.NewRegistry()}
 	c := cluster.apiServer(objects)
-	cluster.turn = newTurn(turnConfig{
+	cluster.cycle = newCycle(cycleConfig{
 		Options: Options{Namespace: v1alpha1.Namespace, Identity: "bench"},
 		client:  c,
 		live:    c,
@@ -88,23 +88,23 @@ func newWaitingCluster(ctx context.Context, b *testing.B, workloads int) *waitin
 		logins:     func(context.Context, string) ([]string, error) { return nil, nil },
 		autoscaler: func() bool { return false },
 	})
-	cluster.turn.rights.client = allowing{c}
+	cluster.cycle.permissions.client = allowing{c}
 	for _, object := range objects {
-		cluster.turn.feed.put(object, false)
+		cluster.cycle.feed.put(object, false)
 	}
-	if err := cluster.turn.begin(ctx); err != nil {
+	if err := cluster.cycle.begin(ctx); err != nil {
 		b.Fatal(err)
 	}
-	cluster.turn.objects.tracker.NewImages() // the prober would look them up at its own pace, in real time
+	cluster.cycle.objects.tracker.NewImages() // the prober would look them up at its own pace, in real time
 	for range 20 {
 		cluster.take(ctx, b)
-		cluster.turn.explainer.Flush(ctx)
+		cluster.cycle.explainer.Flush(ctx)
 	}
 	return cluster
 }
 
-// apiServer returns a client that reads from a map, as a cache does, and shows each patched object to the next turn. The
-// fake client encodes every object that it handles, which would take longer than the turn.
+// apiServer returns a client that reads from a map, as a cache does, and shows each patched object to the next cycle. The
+// fake client encodes every object that it handles, which would take longer than the cycle.
 func (w *waitingCluster) apiServer(objects []client.Object) client.Client {
 	deployments := map[client.ObjectKey]*appsv1.Deployment{}
 	for _, object := range objects {
@@ -123,7 +123,7 @@ func (w *waitingCluster) apiServer(objects []client.Object) client.Client {
 		Patch: func(_ context.Context, _ client.WithWatch, object client.Object, _ client.Patch, _ ...client.PatchOption) error {
 			switch object.(type) {
 			case *corev1.Pod, *appsv1.Deployment:
-				w.turn.feed.put(object, false)
+				w.cycle.feed.put(object, false)
 			}
 			return nil
 		},
@@ -135,7 +135,7 @@ func (w *waitingCluster) apiServer(objects []client.Object) client.Client {
 
 func (w *waitingCluster) take(ctx context.Context, b *testing.B) {
 	w.clock.Step(time.Second)
-	if _, err := w.turn.take(ctx); err != nil {
+	if _, err := w.cycle.run(ctx); err != nil {
 		b.Fatal(err)
 	}
 }
