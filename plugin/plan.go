@@ -42,7 +42,7 @@ func newPlan(s *cli.Session) *cobra.Command {
 			"answer has the margin, what to do first, the causes, the remedies and the assumptions.\n\n" +
 			"With -f or -k, the workloads come from manifests, and no cluster is contacted. Otherwise the\n" +
 			"command reads the cluster, and changes nothing. It pulls no image. With nodepool/NAME, it takes\n" +
-			"that pool with its workloads, its boot time, and the quota that remains now.\n\n" +
+			"that pool with its workloads, its boot time, and the quota at the last probe.\n\n" +
 			"It also simulates Pace with the policy in force, and prints a patch if another setting is clearly\n" +
 			"better. --policy tests a PacePolicy of your own.\n\n" +
 			"It reads the files, directories, kustomizations and charts that you name, and the paths that their\n" +

@@ -152,7 +152,7 @@ func TestAWatchedTreeEndsWhenAllIsReady(t *testing.T) {
 func TestStatusRejectsWhatItCannotShow(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, interceptor.Funcs{}, midRollout()...)
-	h.expect(h.run("status", "pod/api-1"), ExitUsage, "status supports deploy, rollout, sts, ds and nodepool")
+	h.expect(h.run("status", "pod/api-1"), ExitUsage, "status supports deploy, sts, ds, rollout and nodepool")
 	h.expect(h.run("status", "deploy/api", "--shadow"), ExitUsage, "cannot be combined")
 	h.expect(h.run("status", "deploy/api", "-A"), ExitUsage, "name it with -n")
 	h.expect(h.run("status", "--pool-label", "x"), ExitUsage, "requires nodepool/NAME")

@@ -33,7 +33,7 @@ func TestMistakesThatLeaveTheCountAreWarnings(t *testing.T) {
 		twelve("$setElementOrder/containers: [{name: c}]", ""):                       12,
 		workload("Deployment", "replicaPlacementPolicy: Spread", "", ""):             1,
 		workload("Deployment", "strategy: {maxSurge: 2}", "", ""):                    1,
-		workload("DaemonSet", "replicas: 3", "", ""):                                 3, // the number of nodes takes its place
+		workload("DaemonSet", "replicas: 3", "", ""):                                 1, // on each node
 		workload("Deployment", "replicas: 12, completions: 2", "", ""):               12,
 		workload("StatefulSet", "replicas: 12, parallelism: 2", "", ""):              12,
 		workload("Job", "replicas: 1", "", ""):                                       1,

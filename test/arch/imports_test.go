@@ -64,7 +64,7 @@ func bans() []ban {
 		{path: "io/ioutil", tests: true, why: "os and io have it all"},
 		{path: "net/http/pprof", why: "it registers itself on a global mux"},
 		{path: "expvar", why: "it registers itself on a global mux"},
-		{path: module + "/internal/registries", folders: []string{"pacer/registry", "pacer/probe", "pacer/controller/readings"}, why: "a new alias must never widen where credentials go"},
+		{path: module + "/pacer/core/registries", folders: []string{"pacer/registry", "pacer/probe", "pacer/controller/readings"}, why: "a new alias must never widen where credentials go"},
 		{path: "k8s.io/client-go/kubernetes", folders: []string{"plugin/view", "simulate"}, why: "views and the simulator need no cluster"},
 		{path: "k8s.io/api/core/v1", folders: []string{"plugin/view", "pacer/registry", "simulate"}, why: "only pacer/kube and those that act on objects know them"},
 	}

@@ -81,7 +81,7 @@ func differencesInEvents() []difference {
 	}, {
 		name:   "capacity that no pod needs",
 		reason: "The simulator tells the capacity for each group of a pool that grows. The tracker tells it only while a pod of the group has no node.",
-		fields: []string{"Group.Room"},
+		fields: []string{"Group.Capacity"},
 		when: func(m mismatch, c *cluster) bool {
 			return m.tracked.(*engine.Capacity) == nil && !c.hasPodWithoutNode(m.subject)
 		},

@@ -157,7 +157,7 @@ func TestAWrongTranslationIsFound(t *testing.T) {
 				}
 			},
 			inScaleUp: true,
-			wantFault: "Group.Room.Coming of",
+			wantFault: "Group.Capacity.Coming of",
 		},
 		"the second engine may not evict": {
 			distort: func(e *engine.Event) {

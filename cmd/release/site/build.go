@@ -99,7 +99,7 @@ func build(files fs.FS) ([]page, error) {
 	for i := range pages {
 		p := &pages[i]
 		var out bytes.Buffer
-		err := layoutTemplate.Execute(&out, map[string]any{"Page": p, "Body": p.body, "Sections": allSections, "Root": strings.Repeat("../artifacts/", strings.Count(p.Path, "/"))})
+		err := layoutTemplate.Execute(&out, map[string]any{"Page": p, "Body": p.body, "Sections": allSections, "Root": strings.Repeat("../", strings.Count(p.Path, "/"))})
 		if err != nil {
 			return nil, err
 		}
@@ -173,7 +173,7 @@ func linkTarget(from, link string, names []string) string {
 	default:
 		return source + file + anchor
 	}
-	return strings.Repeat("../artifacts/", strings.Count(pagePath(from), "/")) + pagePath(file) + anchor
+	return strings.Repeat("../", strings.Count(pagePath(from), "/")) + pagePath(file) + anchor
 }
 
 // sections groups the pages by folder. Those in docs itself come first, as the guide: in the order in which the README

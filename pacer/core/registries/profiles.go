@@ -69,7 +69,7 @@ var profiles = []Profile{{
 	Manual: Manual{
 		Limits:     "Nodes in AWS get the higher rate without credentials. Anonymous clients elsewhere also get only 500 GB per month, which Pace does not track.",
 		Throttling: "429 `Rate exceeded`, `Data limit exceeded`",
-		Settings:   "[ecr-public.yaml](../../../manifests/samples/ecr-public.yaml)",
+		Settings:   "[ecr-public.yaml](../../manifests/samples/ecr-public.yaml)",
 		LayerHosts: []string{"*.cloudfront.net"},
 	},
 }, {
@@ -103,7 +103,7 @@ var profiles = []Profile{{
 		Hosts:      []string{"*.pkg.dev", "*.gcr.io"},
 		Limits:     "A pull takes about ten requests.",
 		Throttling: "429 `Quota exceeded for quota metric`",
-		Settings:   "Optional: [artifact-registry.yaml](../../../manifests/samples/artifact-registry.yaml)",
+		Settings:   "Optional: [artifact-registry.yaml](../../manifests/samples/artifact-registry.yaml)",
 		LayerHosts: []string{"storage.googleapis.com"},
 	},
 }, {

@@ -6,11 +6,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/pullpace/pace/manifests"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/kube/gate"
 	"github.com/pullpace/pace/test/e2e/stage"
@@ -18,11 +20,36 @@ import (
 	"github.com/pullpace/pace/test/ground"
 )
 
-// upgradedMidHold upgrades Pace while an earlier version keeps the pods of a broken release.
+// upgradedMidHold upgrades Pace with the plugin.
 func upgradedMidHold(ctx context.Context, s *stage.Stage, earlier ground.Earlier, report *suite.Report) error {
 	if err := earlier.Install(ctx, s.Ground, "--enforce"); err != nil {
 		return err
 	}
+	return upgradeInFailingHold(ctx, s, report, func() error { return s.Install(ctx) })
+}
+
+// upgradedMidHoldWithHelm upgrades Pace with the values of the earlier chart, which include its defaults.
+func upgradedMidHoldWithHelm(ctx context.Context, s *stage.Stage, earlier ground.Earlier, report *suite.Report) error {
+	chart, err := os.MkdirTemp("", "pace-chart-")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(chart)
+	image, err := s.Ground.Publish(ctx, "dev")
+	if err := errors.Join(err, os.CopyFS(chart, manifests.Files())); err != nil {
+		return err
+	}
+	helm := func(args ...string) error {
+		return s.Helm(ctx, append(args, "--namespace", v1alpha1.Namespace, "--wait", "--timeout", "3m")...).Tells(0)
+	}
+	if err := helm("install", "pace", earlier.Chart, "--create-namespace", "--set", "policy.mode=Enforce,registries=false,image="+earlier.Image); err != nil {
+		return err
+	}
+	return upgradeInFailingHold(ctx, s, report, func() error { return helm("upgrade", "pace", chart, "--reuse-values", "--set", "image="+image) })
+}
+
+// upgradeInFailingHold upgrades Pace while an earlier version keeps the pods of a broken release.
+func upgradeInFailingHold(ctx context.Context, s *stage.Stage, report *suite.Report, upgrade func() error) error {
 	s.FavourControllers(ctx)
 	paced, err := s.New(ctx, s.Name+"-paced", ampleQuota())
 	if err != nil {
@@ -33,7 +60,7 @@ func upgradedMidHold(ctx context.Context, s *stage.Stage, earlier ground.Earlier
 		return err
 	}
 	before, err := r.permissionsAndHolds(ctx)
-	if err := errors.Join(err, s.Install(ctx), s.AwaitVersion(ctx, "dev"), r.take(ctx, staysUp, isDeniedAgain)); err != nil {
+	if err := errors.Join(err, upgrade(), s.AwaitVersion(ctx, "dev"), r.take(ctx, staysUp, isDeniedAgain)); err != nil {
 		return err
 	}
 	after, err := r.permissionsAndHolds(ctx)

@@ -365,58 +365,6 @@ effects:
     - object ClusterRoleBinding/pace-metrics
     - permission Group/monitoring may get /metrics
   --set metrics=null: {}
-  --set mode=Enforce --is-upgrade:
-    adds:
-    - object PacePolicy/default
-    - setting Deployment/pacer .metadata.annotations.pullpace.dev/budgets="none"
-    - setting PacePolicy/default .metadata.annotations.argocd.argoproj.io/compare-options="IgnoreExtraneous"
-    - setting PacePolicy/default .metadata.annotations.argocd.argoproj.io/sync-options="Prune=false"
-    - setting PacePolicy/default .spec.mode="Enforce"
-    - setting PacePolicy/default .spec.placement.rebalance="true"
-    - setting PacePolicy/default .spec.placement.spareCopies="true"
-    - setting PacePolicy/default is kept
-    removes:
-    - object ClusterRole/pacer-registries
-    - object ClusterRole/pacer-selectors
-    - object ClusterRoleBinding/pacer-registries
-    - object ClusterRoleBinding/pacer-selectors
-    - object Namespace/pullpace-system
-    - permission ServiceAccount/pacer may create pullbudgets.pullpace.dev
-    - permission ServiceAccount/pacer may delete pullbudgets.pullpace.dev
-    - permission ServiceAccount/pacer may list poddisruptionbudgets.policy
-    - permission ServiceAccount/pacer may list services
-    - setting Namespace/pullpace-system .metadata.annotations.argocd.argoproj.io/compare-options="IgnoreExtraneous"
-    - setting Namespace/pullpace-system .metadata.annotations.argocd.argoproj.io/sync-options="Prune=false"
-    - setting Namespace/pullpace-system .metadata.labels.app.kubernetes.io/part-of="pullpace"
-    - setting Namespace/pullpace-system .metadata.labels.pod-security.kubernetes.io/audit="restricted"
-    - setting Namespace/pullpace-system .metadata.labels.pod-security.kubernetes.io/enforce="restricted"
-    - setting Namespace/pullpace-system .metadata.labels.pod-security.kubernetes.io/warn="restricted"
-    - setting Namespace/pullpace-system .metadata.labels.pullpace.dev/pace="proof"
-    - setting Namespace/pullpace-system is kept
-  --set mode=Enforce,nodeWaves=true:
-    adds:
-    - object ClusterRole/pacer-node-waves
-    - object ClusterRoleBinding/pacer-node-waves
-    - object PacePolicy/default
-    - permission ServiceAccount/pacer may patch nodepools.karpenter.sh
-    - permission ServiceAccount/pacer may patch nodes
-    - permission ServiceAccount/pacer may patch nodes/status
-    - setting PacePolicy/default .metadata.annotations.argocd.argoproj.io/compare-options="IgnoreExtraneous"
-    - setting PacePolicy/default .metadata.annotations.argocd.argoproj.io/sync-options="Prune=false"
-    - setting PacePolicy/default .spec.mode="Enforce"
-    - setting PacePolicy/default .spec.nodes.hold="true"
-    - setting PacePolicy/default .spec.placement.rebalance="true"
-    - setting PacePolicy/default .spec.pullFirst.rollouts="Always"
-    - setting PacePolicy/default is kept
-  --set mode=Shadow:
-    adds:
-    - object PacePolicy/default
-    - setting PacePolicy/default .metadata.annotations.argocd.argoproj.io/compare-options="IgnoreExtraneous"
-    - setting PacePolicy/default .metadata.annotations.argocd.argoproj.io/sync-options="Prune=false"
-    - setting PacePolicy/default .spec.mode="Shadow"
-    - setting PacePolicy/default .spec.placement.rebalance="true"
-    - setting PacePolicy/default .spec.pullFirst.rollouts="Always"
-    - setting PacePolicy/default is kept
   --set monitoring.podMonitors=true,metrics.secure=true,metrics.tokenSecret=scrape:
     adds:
     - object PodMonitor/pacer
@@ -566,7 +514,7 @@ effects:
     - object ClusterRole/pacer-disruption
     - object ClusterRoleBinding/pacer-disruption
     - permission ServiceAccount/pacer may patch nodepools.karpenter.sh
-  --set policy.mode=Enforce,mode=Shadow --is-upgrade:
+  --set policy.mode=Enforce --is-upgrade:
     adds:
     - object PacePolicy/default
     - setting Deployment/pacer .metadata.annotations.pullpace.dev/budgets="none"
@@ -594,6 +542,21 @@ effects:
     - setting Namespace/pullpace-system .metadata.labels.pod-security.kubernetes.io/warn="restricted"
     - setting Namespace/pullpace-system .metadata.labels.pullpace.dev/pace="proof"
     - setting Namespace/pullpace-system is kept
+  --set policy.mode=Enforce,nodeWaves=true:
+    adds:
+    - object ClusterRole/pacer-node-waves
+    - object ClusterRoleBinding/pacer-node-waves
+    - object PacePolicy/default
+    - permission ServiceAccount/pacer may patch nodepools.karpenter.sh
+    - permission ServiceAccount/pacer may patch nodes
+    - permission ServiceAccount/pacer may patch nodes/status
+    - setting PacePolicy/default .metadata.annotations.argocd.argoproj.io/compare-options="IgnoreExtraneous"
+    - setting PacePolicy/default .metadata.annotations.argocd.argoproj.io/sync-options="Prune=false"
+    - setting PacePolicy/default .spec.mode="Enforce"
+    - setting PacePolicy/default .spec.nodes.hold="true"
+    - setting PacePolicy/default .spec.placement.rebalance="true"
+    - setting PacePolicy/default .spec.pullFirst.rollouts="Always"
+    - setting PacePolicy/default is kept
   --set policy.mode=Enforce,policy.placement.rebalance=true,policy.placement.spareCopies=true:
     adds:
     - object PacePolicy/default
@@ -621,6 +584,15 @@ effects:
     - setting PacePolicy/default .spec.maxHold="1h"
     - setting PacePolicy/default .spec.mode="Off"
     - setting PacePolicy/default .spec.placement.rebalance="false"
+    - setting PacePolicy/default .spec.pullFirst.rollouts="Always"
+    - setting PacePolicy/default is kept
+  --set policy.mode=Shadow:
+    adds:
+    - object PacePolicy/default
+    - setting PacePolicy/default .metadata.annotations.argocd.argoproj.io/compare-options="IgnoreExtraneous"
+    - setting PacePolicy/default .metadata.annotations.argocd.argoproj.io/sync-options="Prune=false"
+    - setting PacePolicy/default .spec.mode="Shadow"
+    - setting PacePolicy/default .spec.placement.rebalance="true"
     - setting PacePolicy/default .spec.pullFirst.rollouts="Always"
     - setting PacePolicy/default is kept
   --set prePulls=false:
