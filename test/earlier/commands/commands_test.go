@@ -41,7 +41,8 @@ func TestEachCommandWithJSONHasACase(t *testing.T) {
 	}
 	for path, flags := range released.Flags {
 		cmd, _, err := root.Find(strings.Fields(path)[1:])
-		if err == nil && slices.Contains(flags, "--output") && !covered[cmd.CommandPath()] {
+		isGone := err != nil || cmd == root // TestEarlierScriptsWork reports that
+		if !isGone && slices.Contains(flags, "--output") && !covered[cmd.CommandPath()] {
 			t.Errorf("%s prints JSON, but no case in testdata/cases.txt has recorded any", path)
 		}
 	}
