@@ -49,7 +49,7 @@ func TestOldPodsStayWhenNewOnesWait(t *testing.T) {
 	}
 }
 
-// On full nodes, a rollout makes capacity by deleting old pods. With maxUnavailable at 0 it would wait for the autoscaler.
+// On full nodes, a rollout frees capacity by deleting old pods. With maxUnavailable at 0 it would wait for the autoscaler.
 func TestARolloutThatLacksOnlyCapacityGetsItsMaxUnavailableBack(t *testing.T) {
 	t.Parallel()
 	for _, lacksOnlyCapacity := range []bool{false, true} {

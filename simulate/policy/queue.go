@@ -161,7 +161,7 @@ func (p *parallel) Observe(e model.Event) {
 	p.release()
 }
 
-// forget takes a pod out of the count. One that finds no node makes capacity for others too.
+// forget takes a pod out of the count. One that finds no node frees capacity for others too.
 func (p *parallel) forget(id model.PodID) {
 	node, counted := p.nodes[id]
 	switch {

@@ -135,7 +135,7 @@ type Hold struct {
 	// in no trace.
 	NotPlaced bool `json:"-"`
 	// Rest says that the pods of a rollout lack only capacity, and that the quota covers all of it; see [Release.Rest]. Old pods that
-	// leave make capacity sooner than an autoscaler does. It is in no trace.
+	// leave free capacity sooner than an autoscaler does. It is in no trace.
 	Rest bool `json:"-"`
 }
 

@@ -17,7 +17,7 @@ const victimsGoneWithin = time.Minute
 // --expendable-pods-priority-cutoff.
 const expendableBelow = -10
 
-// victimsOf returns, for the nodes on which preemption makes capacity for a pod of a group, what the pods of lower priority request.
+// victimsOf returns, for the nodes on which preemption frees capacity for a pod of a group, what the pods of lower priority request.
 func (s *snapshot) victimsOf(g *group) map[*node]Spare {
 	var victims map[*node]Spare
 	pool := s.cluster.poolNodes(g.Pool)

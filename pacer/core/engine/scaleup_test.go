@@ -144,7 +144,7 @@ func TestMarksOutlastADipOfTheQuota(t *testing.T) {
 	}
 }
 
-// The 5 pods of low priority on n0 make capacity for 5 of the 40. The others have no victim, and stay gated.
+// The 5 pods of low priority on n0 free capacity for 5 of the 40. The others have no victim, and stay gated.
 func TestOnlyPodsWithAVictimAreReleasedToPreempt(t *testing.T) {
 	t.Parallel()
 	m := scalingUp(100, 20, nil)

@@ -38,7 +38,7 @@ type Altered struct {
 	// To keep the old pods would only delay the rollout then.
 	Spared bool
 	// LacksOnlyCapacity says that its held pods wait for nodes, and that the quota covers the whole rollout. Old pods that
-	// leave make capacity for them, as they would without Pace.
+	// leave free capacity for them, as they would without Pace.
 	LacksOnlyCapacity bool
 	// Released is when the last of its pods was released. Zero: none was, or the pod is gone.
 	Released time.Time
