@@ -12,8 +12,10 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/test/bench/measure"
@@ -65,17 +67,9 @@ func (b *bench) comparePassing(ctx context.Context, api kubernetes.Interface, si
 // compareHeld times the first denial of a deletion, for which the webhook reads the StatefulSet and the pod, and marks the pod.
 func (b *bench) compareHeld(ctx context.Context, api kubernetes.Interface) error {
 	duration := 2 * b.rest
-	members := make([]*corev1.Pod, int(duration.Seconds())*heldPerSecond)
-	set, err := b.addStatefulSet(ctx, updatedSet, int32(len(members)+1))
+	set, members, err := b.addOutdatedPods(ctx, int(duration.Seconds())*heldPerSecond)
 	if err != nil {
 		return err
-	}
-	err = forEach(ctx, len(members), func(ctx context.Context, i int) (err error) {
-		members[i], err = b.addReadyPod(ctx, b.member(set, i+1))
-		return err
-	})
-	if err != nil {
-		return fmt.Errorf("creating the pods of a StatefulSet: %w", err)
 	}
 	var heldCalls, bareCalls atomic.Int64
 	next := func(calls *atomic.Int64) *corev1.Pod { return members[int(calls.Add(1))%len(members)] }
@@ -106,7 +100,39 @@ func (b *bench) compareHeld(ctx context.Context, api kubernetes.Interface) error
 		fmt.Printf("denying webhook=%s %s\n", calls.Name, calls.Times)
 	}
 	b.boundByBare(held, bare)
-	return nil
+	// A partition above all pods ends their holds, so that none is left for the later measurements.
+	partition := fmt.Appendf(nil, `{"spec":{"updateStrategy":{"rollingUpdate":{"partition":%d}}}}`, *set.Spec.Replicas)
+	return b.Client.Patch(ctx, set, client.RawPatch(types.MergePatchType, partition))
+}
+
+// addOutdatedPods creates a StatefulSet with that many pods whose deletion begins a hold. The pod above each one is updated and Ready,
+// because the webhook marks no pod out of turn.
+func (b *bench) addOutdatedPods(ctx context.Context, count int) (*appsv1.StatefulSet, []*corev1.Pod, error) {
+	set, err := b.addStatefulSet(ctx, updatedSet, int32(2*count+1))
+	if err != nil {
+		return nil, nil, err
+	}
+	err = stage.Poll(ctx, "the revision of a StatefulSet", func(ctx context.Context) (bool, string, error) {
+		err := b.Client.Get(ctx, client.ObjectKeyFromObject(set), set)
+		return set.Status.UpdateRevision != "", "it has none", err
+	})
+	if err != nil {
+		return nil, nil, err
+	}
+	outdated := make([]*corev1.Pod, count)
+	err = forEach(ctx, count, func(ctx context.Context, i int) (err error) {
+		updated := b.member(set, 2*i+2)
+		updated.Labels = labels.Merge(updated.Labels, labels.Set{appsv1.StatefulSetRevisionLabel: set.Status.UpdateRevision})
+		if _, err := b.addReadyPod(ctx, updated); err != nil {
+			return err
+		}
+		outdated[i], err = b.addReadyPod(ctx, b.member(set, 2*i+1))
+		return err
+	})
+	if err != nil {
+		return nil, nil, fmt.Errorf("creating the pods of a StatefulSet: %w", err)
+	}
+	return set, outdated, nil
 }
 
 func (b *bench) boundByBare(webhook, bare *measure.Calls) {
@@ -116,15 +142,14 @@ func (b *bench) boundByBare(webhook, bare *measure.Calls) {
 }
 
 // addStatefulSet creates a StatefulSet whose image no node has. Its controller waits for the first pod, which no kubelet starts, and
-// leaves the others alone. Because of the partition, Pace removes each mark again, so no hold is left for the later measurements.
+// leaves the others alone.
 func (b *bench) addStatefulSet(ctx context.Context, name string, replicas int32) (*appsv1.StatefulSet, error) {
-	labels := map[string]string{"app": name}
+	app := map[string]string{"app": name}
 	set := &appsv1.StatefulSet{
 		ObjectMeta: metav1.ObjectMeta{Namespace: b.Name, Name: name},
 		Spec: appsv1.StatefulSetSpec{
-			Replicas: &replicas, Selector: &metav1.LabelSelector{MatchLabels: labels},
-			UpdateStrategy: appsv1.StatefulSetUpdateStrategy{RollingUpdate: &appsv1.RollingUpdateStatefulSetStrategy{Partition: &replicas}},
-			Template:       corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels}, Spec: spec(b.Image(name))},
+			Replicas: &replicas, Selector: &metav1.LabelSelector{MatchLabels: app},
+			Template: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: app}, Spec: spec(b.Image(name))},
 		},
 	}
 	if err := b.Client.Create(ctx, set); err != nil {
