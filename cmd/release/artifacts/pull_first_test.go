@@ -60,7 +60,7 @@ func clusterWith(t *testing.T, spec string) string {
 // policy or the permissions of a new installation.
 func TestEveryInstallerGivesTheSameDefaults(t *testing.T) {
 	t.Parallel()
-	const chart = "template pace ../manifests --namespace pullpace-system --kube-version 1.37 --set policy.mode=Shadow"
+	const chart = "template pace ../../../manifests --namespace pullpace-system --kube-version 1.37 --set policy.mode=Shadow"
 	// Argo CD passes each kind of the destination cluster like this (APIResourcesToStrings in its util/argo).
 	const argoCD = " --api-versions apps/v1 --api-versions apps/v1/Deployment"
 	helms := helms(t)
@@ -106,7 +106,7 @@ func TestChartTurnsPullFirstOnOnlyInANewPolicy(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			args := strings.Fields("template pace ../manifests --kube-version 1.37 --set policy.mode=Enforce " + tc.flags)
+			args := strings.Fields("template pace ../../../manifests --kube-version 1.37 --set policy.mode=Enforce " + tc.flags)
 			if tc.connected {
 				args = append(args, "--dry-run=server", "--kubeconfig", clusterWith(t, tc.spec))
 			}
