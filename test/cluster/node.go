@@ -231,7 +231,7 @@ func (n *Node) writeDisk() error {
 		"hosts":           "127.0.0.1 localhost\n",
 		"boot_id":         n.bootID + "\n",
 		"machine-id":      fmt.Sprintf("%032x\n", n.number+1),
-		"containerd.toml": runtimeFile(n.path("registries"), n.cluster.bin, n.path("net.d")),
+		"containerd.toml": runtimeFile(n.options, n.path("registries"), n.cluster.bin, n.path("net.d")),
 	}
 	if n.options.Network == nil {
 		files[podNetworkFile] = network

@@ -68,6 +68,8 @@ type NodeOptions struct {
 	Network func(ctx context.Context) error
 	// NoDNS starts the node with a name server that never answers.
 	NoDNS bool
+	// UnlimitedDownloads lifts containerd's limit of three downloads at a time, which all pulls of a node share.
+	UnlimitedDownloads bool
 	// Kubelet overrides fields of the KubeletConfiguration, by their names there.
 	Kubelet map[string]any
 }

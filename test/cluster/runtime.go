@@ -38,11 +38,19 @@ disabled_plugins = [
   bin_dirs = [%[4]q]
   conf_dir = %[5]q
 `
+	unlimitedDownloadsConfig = `
+[plugins."io.containerd.transfer.v1.local"]
+  max_concurrent_downloads = 0
+`
 )
 
 // runtimeFile returns the configuration of containerd.
-func runtimeFile(registries, plugins, networks string) string {
-	return fmt.Sprintf(runtimeConfig, runtimeSocket, sandboxImage, registries, plugins, networks)
+func runtimeFile(o NodeOptions, registries, plugins, networks string) string {
+	config := fmt.Sprintf(runtimeConfig, runtimeSocket, sandboxImage, registries, plugins, networks)
+	if o.UnlimitedDownloads {
+		config += unlimitedDownloadsConfig
+	}
+	return config
 }
 
 // anyHost is containerd's name for all registries without their own folder.

@@ -94,6 +94,7 @@ func rolloutCases() []stage.Case {
 		stage.NewCase("foreign-burst", stage.Options{}, foreignBurst),
 		stage.NewCase("deleted-mid-pull", stage.Options{Window: time.Minute}, deletedMidPull(30, 0)),
 		stage.NewCase("force-deleted-mid-pull", stage.Options{Window: time.Minute}, deletedMidPull(0, deletedPods)).Nightly(),
+		stage.NewCase("slow-pulls-delay-no-other", stage.Options{NotPaced: true, NoBudget: true, Limit: 4 * stage.Nodes}, slowPullsDelayNoOther).Nightly(),
 		stage.NewCase(stage.Mutated+"releases", pausing, mutatedReleases),
 		stage.NewCase("warm-goes", stage.Options{Limit: stage.Nodes, Window: anHour}, warmPodsStart),
 		stage.NewCase(stage.Mirrored, stage.Options{Window: anHour}, mirror),

@@ -112,6 +112,10 @@ func (s Setup) Build(ctx context.Context, builder *binaries.Builder) error {
 // Open starts the cluster. The caller must end ctx and stop the lab, unless Open fails.
 func (s Setup) Open(ctx context.Context, o ground.Options) (*Lab, error) {
 	o.Nodes = Machines(cmp.Or(s.Machines, Nodes))
+	for i := range o.Nodes {
+		// Three requests that one case delays would otherwise stall the pulls of all other cases on that node.
+		o.Nodes[i].UnlimitedDownloads = !s.Calibrates
+	}
 	o.Helm = s.Helm
 	o.Peers = s.Peers
 	o.ControllerManagerArgs = s.ControllerManagerArgs
