@@ -33,7 +33,7 @@ spec:
 			if alone.MakespanSeconds == nil || paced.MakespanSeconds == nil {
 				t.Fatal("pods are not ready after 6 hours")
 			}
-			// The second half goes three seconds later, and each half waits for a turn.
+			// The second half goes three seconds later, and each half waits for a cycle.
 			if *paced.MakespanSeconds > *alone.MakespanSeconds+4 {
 				t.Errorf("the last pod is ready after %.1f s, left alone after %.1f s", *paced.MakespanSeconds, *alone.MakespanSeconds)
 			}

@@ -38,7 +38,7 @@ func foreignGate(p *corev1.Pod) {
 	p.Spec.SchedulingGates = append(p.Spec.SchedulingGates, corev1.PodSchedulingGate{Name: "other.dev/gate"})
 }
 
-// bench runs a turn on a cluster in memory, with a clock that the test moves.
+// bench runs a cycle on a cluster in memory, with a clock that the test moves.
 type bench struct {
 	t        *testing.T
 	cycle    *cycle

@@ -107,7 +107,7 @@ func TestANodePullsAboutOneDownloadBeforeItsTurn(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {
 		download  int
-		steps     []int // seconds from each deletion to the next turn
+		steps     []int // seconds from each deletion to the next cycle
 		isGuessed bool
 		want      int
 	}{

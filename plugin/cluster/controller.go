@@ -30,7 +30,7 @@ const (
 	WebhookName    = "pacer"
 )
 
-// ControllerOf reads whether the controller is installed and when it last completed a turn.
+// ControllerOf reads whether the controller is installed and when it last completed a cycle.
 func ControllerOf(ctx context.Context, c client.Reader) (known view.Controller, err error) {
 	lease, d, err := readPart(ctx, c, v1alpha1.Heartbeat, ControllerName)
 	if apierrors.IsForbidden(err) { // the heartbeat names namespaces, so tenants go by the summary
@@ -84,7 +84,7 @@ func readHeartbeat(ctx context.Context, c client.Reader, name string) (lease coo
 
 var errNoController = errors.New("the controller is not installed")
 
-// Working returns an error unless the controller completed a turn recently.
+// Working returns an error unless the controller completed a cycle recently.
 func Working(c view.Controller, now time.Time, program string) error {
 	switch {
 	case !c.Installed:

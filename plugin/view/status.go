@@ -17,7 +17,7 @@ import (
 // Controller says whether the controller runs.
 type Controller struct {
 	Installed bool      `json:"installed"`
-	Heartbeat time.Time `json:"heartbeat,omitzero"` // when it last completed a turn
+	Heartbeat time.Time `json:"heartbeat,omitzero"` // when it last completed a cycle
 	Version   string    `json:"version,omitempty"`  // as the replica with the last turn reports it; "" if none did
 	Image     string    `json:"image,omitempty"`    // the one that its Deployment runs
 	Ready     int32     `json:"ready"`              // replicas that are ready, out of Wanted
@@ -209,7 +209,7 @@ func (w NotEvictedWorkload) sentence(s Style) string {
 	return w.Namespace + "/" + w.Workload + ": " + wording.NotReplaced(int(w.Pods), engine.Obstacle(w.Obstacle), s.Now, w.BlockedUntil, s.zone())
 }
 
-// Alive reports whether the controller completed a turn recently. Only then does it hold and release pods.
+// Alive reports whether the controller completed a cycle recently. Only then does it hold and release pods.
 func (c Controller) Alive(now time.Time) bool {
 	return c.Installed && now.Sub(c.Heartbeat) < heartbeat.Fresh
 }

@@ -38,7 +38,7 @@ type settings struct {
 	logs   string
 }
 
-// These are the highest ratios of times with Pace. A pod that waited for a turn would take at least 50 ms longer to get a node, which is
+// These are the highest ratios of times with Pace. A pod that waited for a cycle would take at least 50 ms longer to get a node, which is
 // several times as long.
 const (
 	maxBinding50 = 1.5 // of the time without Pace, at p50

@@ -33,7 +33,7 @@ func (b *bench) waves(ctx context.Context) error {
 	if err := b.wave(ctx, "cold", b.paced, b.paced.Image); err != nil {
 		return err
 	}
-	// With a fifth of the limit used up, each pod waits for a turn, and there are pulls for all.
+	// With a fifth of the limit used up, each pod waits for a cycle, and there are pulls for all.
 	near, err := b.paced.New(ctx, "bench-near", stage.Options{Limit: 10_000, Taken: 2_000, Window: time.Hour})
 	if err != nil {
 		return err

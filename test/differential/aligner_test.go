@@ -20,7 +20,7 @@ type aligner struct {
 	groups map[core.GroupID]engine.Group
 }
 
-// align returns the events of a turn without the mismatches. The events of pods keep the tracker's order.
+// align returns the events of a cycle without the mismatches. The events of pods keep the tracker's order.
 func (a *aligner) align(events []engine.Event, mismatches []mismatch) []engine.Event {
 	pods := withSimulatedValues("Pod", a.tracked.pods, mismatches)
 	groups := a.groupsOf(pods, withSimulatedValues("Group", a.tracked.groups, mismatches))

@@ -78,7 +78,7 @@ func (t *twin) observe(now time.Time, event engine.Event) {
 		t.distort(&event)
 	}
 	switch {
-	case event.Released != nil, event.Evicting != nil, event.ProbeResult != nil && now.Before(clock(0)): // not part of the next turn
+	case event.Released != nil, event.Evicting != nil, event.ProbeResult != nil && now.Before(clock(0)): // not part of the next cycle
 		t.engine.Observe(now, event)
 		return
 	case event.ProbeResult != nil, event.Shape != nil, event.Abilities != nil, event.NotEvicted != nil, isOfPrePull(event):

@@ -93,7 +93,7 @@ func (b *bench) writeStatus(ctx context.Context, lab *ground.Ground) error {
 	)
 }
 
-// renewHeartbeat writes that the controller has just completed a turn.
+// renewHeartbeat writes that the controller has just completed a cycle.
 func (b *bench) renewHeartbeat(ctx context.Context) error {
 	leases := b.fast.CoordinationV1().Leases(v1alpha1.Namespace)
 	turn := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: v1alpha1.Heartbeat}, Spec: coordinationv1.LeaseSpec{RenewTime: new(metav1.NowMicro())}}

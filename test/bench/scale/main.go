@@ -56,7 +56,7 @@ const beforePacking = "b3f96ffe"
 
 // The bounds are ratios within one run, except that of memory.
 const (
-	maxOfBaseline = 1.25 // the p99 of a webhook, and the mean time of a turn
+	maxOfBaseline = 1.25 // the p99 of a webhook, and the mean time of a cycle
 	maxOfRequests = 3.   // the p99 of the webhook for deletions, of that of the API requests that it needs
 	minOfBare     = 0.8  // pods released in a second
 	maxMemory     = 350. // MB, of a replica
